@@ -44,7 +44,15 @@ function workingDirectory(): string {
   }
 }
 
-/** Files and pipes get every line as it is. */
+/** Files and pipes get every line as long as it is. */
 function fitted(text: string, { isTTY, columns }: NodeJS.WriteStream): string {
-  return isTTY && columns > 0 ? fitLines(text, columns) : text;
+  const lines = isTTY && columns > 0 ? fitLines(text, columns) : text;
+  return process.env['GITHUB_ACTIONS'] === 'true' ? withoutWorkflowCommands(lines) : lines;
+}
+
+/** GitHub's runner obeys `::name::` at the start of a line and `##[name]` anywhere. In JSON the escapes are the same text. */
+function withoutWorkflowCommands(text: string): string {
+  return text
+    .replaceAll(/^([^\S\n]*)::(?=[a-z].*::)/gimu, '$1\\u003a:')
+    .replaceAll('##[', '##\\u005b');
 }

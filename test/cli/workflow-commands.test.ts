@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { scratch } from '../scratch.ts';
+import { chaos } from './chaos.ts';
+
+describe('words of users in the log of a job of GitHub', () => {
+  const directory = scratch();
+  const env = { GITHUB_ACTIONS: 'true' };
+  const words = 'one\n  ::error::two ##[warning]three';
+  const commands = [/^\s*::error::/mu, /##\[warning\]/u];
+
+  it('are no commands to its runner, and elsewhere as they are', () => {
+    const there = chaos(['check', words], directory.path(), { env }).stderr;
+    const elsewhere = chaos(['check', words], directory.path()).stderr;
+    assert.match(there, /error::two .*warning\]three/u);
+    for (const command of commands) {
+      assert.match(elsewhere, command);
+      assert.doesNotMatch(there, command);
+    }
+  });
+
+  it('are the same text in JSON', () => {
+    const text = readFileSync('scenarios/two-nodes.yml', 'utf8')
+      .replace('../labs', resolve('labs'))
+      .replace(/^about: .*/mu, `about: ${JSON.stringify(words)}`);
+    writeFileSync(join(directory.path(), 's.yml'), text);
+    const { stdout } = chaos(['plan', 's.yml', '--json'], directory.path(), { env });
+    for (const command of commands) assert.doesNotMatch(stdout, command);
+    assert.equal(JSON.parse(stdout).about, words);
+  });
+});
