@@ -1,6 +1,6 @@
 import type { RunFile, RunSources } from '../record/run-file.ts';
 import { betterWay, type BetterWay } from './better-way.ts';
-import { setOf } from '../report/report-json.ts';
+import { optionValues } from '../report/report-json.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { isAsAsked } from '../report/table.ts';
 
@@ -108,7 +108,7 @@ export function unjudgedEntry(run: RunFile, directory: string, reason: string): 
   const { plan } = run;
   return {
     ...{ id: run.id, directory, report: null, scenario: plan.name, about: plan.about },
-    variant: variantOf({ variant: setOf(run.command), noFaults: run.noFaults }),
+    variant: variantOf({ variant: optionValues(run.command, '--set'), noFaults: run.noFaults }),
     ...{ seed: plan.seed, clock: run.clock, digest: '' },
     ...{ startedAt: run.startedAt, invokedAt: run.invokedAt ?? run.startedAt },
     ...{ durationMs: 0, wallMs: null, outcome: 'unfinished', reason, isAsAsked: false },

@@ -94,7 +94,7 @@ function runFacts(run: RunFile, host: readonly HostEvent[], result: RunResult): 
     scenario: plan.name,
     about: plan.about,
     file: plan.file,
-    variant: setOf(run.command),
+    variant: optionValues(run.command, '--set'),
     seed: plan.seed,
     kernel: run.kernel,
     clock: run.clock,
@@ -120,12 +120,12 @@ function runFacts(run: RunFile, host: readonly HostEvent[], result: RunResult): 
   };
 }
 
-/** `--set name=value` of the command: what tells the cells of a sweep apart. */
-export function setOf(command: readonly string[]): string[] {
+/** What a command gives to an option: those of `--set` tell the cells of a sweep apart. */
+export function optionValues(command: readonly string[], option: string): string[] {
   return command.flatMap((argument, i) => {
-    if (argument.startsWith('--set=')) return [argument.slice('--set='.length)];
+    if (argument.startsWith(`${option}=`)) return [argument.slice(option.length + 1)];
     const value = command[i + 1];
-    return argument === '--set' && value !== undefined ? [value] : [];
+    return argument === option && value !== undefined ? [value] : [];
   });
 }
 

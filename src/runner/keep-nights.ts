@@ -2,9 +2,10 @@ import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { messageOf } from '../errors.ts';
 import { groupBy } from '../group-by.ts';
+import { nightsOf } from '../history/nights.ts';
 import type { RunEntry } from '../history/run-entry.ts';
 import { isRunDirectory } from './bound/bound-entries.ts';
-import { readHistory } from './read-history.ts';
+import { findHistory } from './read-history.ts';
 import { actingRuns, isWrittenTo, removeIfEmpty, removeRun } from './run-directory.ts';
 import { keepFigures } from './write-index.ts';
 
@@ -16,7 +17,7 @@ export interface RemovedNights {
 }
 
 /**
- * Remove the runs of all but the newest nights; runs of one command are a night. The last run of each scenario that failed stays,
+ * Remove the runs of all but the newest nights, as their page has them. The last run of each scenario that failed stays,
  * however old it is: nobody has seen a later one to look at. What is removed stays in the trends.
  * @param tablesOf names of the files that a loop has beside the runs of a scenario
  */
@@ -26,14 +27,18 @@ export function keepNights(
   environment: Readonly<Record<string, string | undefined>>,
   tablesOf: (scenario: string) => readonly string[],
 ): RemovedNights {
+  const { data } = findHistory(top);
   // of runs that were removed before only figures are there, and a newer run may have their place
-  const runs = readHistory(top).filter(({ directory, isGone }) => {
+  const runs = data.runs.filter(({ directory, isGone }) => {
     return isGone !== true && directory !== '' && isRunDirectory(join(top, directory));
   });
-  const byNight = [...groupBy(runs, ({ invokedAt }) => invokedAt)].sort(([a], [b]) =>
-    a < b ? 1 : -1,
-  );
-  const old = byNight.slice(nights).flatMap(([, night]) => night);
+  const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
+  const old = nightsOf(data.runs, data.notRun)
+    .map(({ commands }) => commands.flatMap((command) => byCommand.get(command) ?? []))
+    .filter((night) => night.length > 0)
+    .reverse()
+    .slice(nights)
+    .flat();
   const lastFailures = new Map(
     runs.filter(({ outcome }) => outcome === 'fail').map((run) => [run.scenario, run]),
   );

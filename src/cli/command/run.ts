@@ -1,29 +1,22 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import type { Plan } from '../../plan/plan.ts';
 import { ifThere } from '../../host/absent.ts';
-import { nearName } from '../../scenario/near-name.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
 import { defineCommand, type Command } from '../command.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { checkDriver } from '../../runner/driver.ts';
 import { ProcessSignals } from '../process-signals.ts';
-import { cellsOf, withOwnNames, type Cell } from '../../runner/read/cells.ts';
+import { withOwnNames, type Cell } from '../../runner/read/cells.ts';
 import { awaitKernel } from '../run/await-kernel.ts';
-import { findScenarios } from '../run/find-scenarios.ts';
+import { askedCells } from '../run/asked-cells.ts';
 import { indexOfAll } from '../run/index-of-all.ts';
-import { sayAndKeep, type Refused } from '../run/not-run.ts';
+import type { Refused } from '../run/not-run.ts';
 import { runCells, type CellOutcome } from '../run/run-cells.ts';
 import { newDirectoryUnder, removeIfEmpty, timeForName } from '../../runner/run-directory.ts';
 import { runsAtOnce } from '../run/runs-at-once.ts';
-import {
-  readAssignments,
-  runOptions,
-  settingsSchema,
-  type RunSettings,
-} from '../run/run-settings.ts';
+import { runOptions, settingsSchema, type RunSettings } from '../run/run-settings.ts';
 import { failedCells, type FailedCells } from '../run/last-failed.ts';
 import { removeNights } from '../run/remove-nights.ts';
 import { prepareSummary, writeSummary } from '../run/summary-of-all.ts';
@@ -82,53 +75,6 @@ async function runAsked({ cells, refused, settings }: FailedCells, io: Io): Prom
   const codes = [...refused, ...outcomes].map(({ code }) => code);
   // of the last night all had passed
   return codes.length === 0 ? EXIT.pass : combineExitCodes(codes);
-}
-
-/** Every run that files, seeds and parameters ask for, and scenarios of which none can be made. */
-async function askedCells(
-  settings: RunSettings,
-  io: Io,
-): Promise<Pick<FailedCells, 'cells' | 'refused'>> {
-  const found = findScenarios(settings.file, settings.tag, io);
-  const refused = [...found.refused];
-  const cells: Cell[] = [];
-  for (const scenario of found.scenarios) {
-    try {
-      const own = await cellsOf(scenario, {
-        driver: settings.driver,
-        images: readAssignments(settings.image, '--image'),
-        set: readAssignments(settings.set),
-        // a seed that is named replaces the seeds of the file's sweep
-        seeds: settings.seeds ?? settings.seed?.toString(),
-      });
-      for (const { inputs } of own) checkPause(inputs.plan, settings['pause-at']);
-      cells.push(...own);
-    } catch (error) {
-      const { name } = scenario.data;
-      refused.push({ scenario: name, file: scenario.file, ...sayAndKeep(error, io) });
-    }
-  }
-  if (cells.length === 0 && refused.length === 0) {
-    throw new ChaosError('not-found', `no scenario has the tags ${settings.tag.join(', ')}`);
-  }
-  return { cells, refused };
-}
-
-function checkPause(plan: Plan, step: string | undefined): void {
-  if (step === undefined) return;
-  const live = plan.steps.find(({ latest }) => latest !== undefined);
-  if (live !== undefined) {
-    throw new ChaosError(
-      'usage',
-      `--pause-at: signals move step ${live.id} of ${plan.file}, and they don't pause`,
-    );
-  }
-  if (plan.steps.some(({ id }) => id === step)) return;
-  const ids = plan.steps.map(({ id }) => id);
-  const near = nearName(step, ids);
-  throw new ChaosError('usage', `--pause-at: ${plan.file} has no step ${step}`, {
-    hint: near === undefined ? `it has ${ids.join(', ')}` : `did you mean ${near}?`,
-  });
 }
 
 async function runAll(

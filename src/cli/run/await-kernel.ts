@@ -6,6 +6,7 @@ import { kernelNeedsOf } from '../../runner/kernel-needs.ts';
 import type { Cell } from '../../runner/read/cells.ts';
 import { buildBar } from '../build-bar.ts';
 import type { Io } from '../io.ts';
+import { askedOf } from './run-cell.ts';
 import type { RunSettings } from './run-settings.ts';
 
 /** Where the embedded kernel is being built: waits for it, unless these runs are done sooner without it. */
@@ -35,13 +36,14 @@ async function buildWorthWaiting(
 ): Promise<BuildGoingOn | undefined> {
   const plans = cells.map(({ inputs }) => inputs.plan);
   const labNs = plans.reduce((sum, plan) => sum + plan.ready.holdNs + plan.longestNs, 0);
-  for (const plan of plans) {
-    const driver = driverFor(plan.topology, settings);
+  for (const cell of cells) {
+    const { plan, place, noFaults } = askedOf(cell, settings);
+    const driver = driverFor(plan.topology, place);
     // containers have kernels of their own choice: runner/place.ts
     if (driver !== 'netns') continue;
-    const needs = kernelNeedsOf(plan, { driver, noFaults: settings['no-faults'] });
+    const needs = kernelNeedsOf(plan, { driver, noFaults });
     const build = builtKernels(needs.config).length > 0 ? undefined : buildGoingOn(needs.config);
-    if (build && (await isWorthWaiting(needs, settings, labNs / 1e6 / jobs))) return build;
+    if (build && (await isWorthWaiting(needs, place, labNs / 1e6 / jobs))) return build;
   }
   return undefined;
 }

@@ -1,23 +1,25 @@
 import { join, resolve } from 'node:path';
 import { countText } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
+import { nightsOf } from '../../history/nights.ts';
 import type { NotRun } from '../../history/page-data.ts';
 import type { RunEntry } from '../../history/run-entry.ts';
 import { exists } from '../../host/absent.ts';
+import type { RunFile } from '../../record/run-file.ts';
+import { optionValues } from '../../report/report-json.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
-import { cellsOf, type Cell } from '../../runner/read/cells.ts';
+import type { Cell } from '../../runner/read/cells.ts';
 import { findHistory } from '../../runner/read-history.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
 import type { Io } from '../io.ts';
+import { askedCells, type AskedCells } from './asked-cells.ts';
 import { findScenarios } from './find-scenarios.ts';
 import { topOf } from './index-of-all.ts';
-import { sayAndKeep, type Refused } from './not-run.ts';
-import { readAssignments, type RunSettings } from './run-settings.ts';
+import type { Refused } from './not-run.ts';
+import type { RunSettings } from './run-settings.ts';
 
-export interface FailedCells {
-  readonly cells: readonly Cell[];
-  readonly refused: readonly Refused[];
-  /** with the kernel, the clock and the driver of that night */
+export interface FailedCells extends AskedCells {
+  /** with the directory that they go to */
   readonly settings: RunSettings;
 }
 
@@ -27,6 +29,7 @@ interface Again {
   readonly seed: number | null;
   readonly set: readonly string[];
   readonly images: readonly string[];
+  readonly asBefore?: Cell['asBefore'];
 }
 
 /**
@@ -37,21 +40,25 @@ export async function failedCells(settings: RunSettings, io: Io): Promise<Failed
   refuseOthers(settings);
   const top = topOf(settings.out, true, io.cwd) ?? io.cwd;
   const { runs, notRun = [] } = exists(top) ? findHistory(top).data : { runs: [] };
-  const nights = [...runs, ...notRun].map(({ invokedAt }) => invokedAt).sort();
-  const newest = nights.at(-1);
+  const newest = nightsOf(runs, notRun).at(-1);
   if (newest === undefined) {
     throw new ChaosError('not-found', `--last-failed: there is no run in ${top}`, {
       hint: 'a first night: the same command without --last-failed',
     });
   }
-  const ofNight = ({ invokedAt }: RunEntry | NotRun): boolean => invokedAt === newest;
+  const ofNight = ({ invokedAt }: RunEntry | NotRun): boolean =>
+    newest.commands.includes(invokedAt);
   const missed = runs.filter((run) => ofNight(run) && run.outcome !== 'pass');
   const isThere = ({ directory }: RunEntry): boolean => isRunDirectory(join(top, directory));
   const failed = missed.filter(isThere).map(({ directory }) => readRunFile(join(top, directory)));
   const again: readonly Again[] = [
-    ...failed.map(({ plan: { file, seed }, command }) => {
-      return { file, seed, set: valuesOf(command, '--set'), images: valuesOf(command, '--image') };
-    }),
+    ...failed.map((run) => ({
+      file: run.plan.file,
+      seed: run.plan.seed,
+      set: optionValues(run.command, '--set'),
+      images: optionValues(run.command, '--image'),
+      asBefore: placeOf(run, settings),
+    })),
     // only its figures are left: its name is that of a scenario
     ...missed
       .filter((run) => !isThere(run))
@@ -66,28 +73,24 @@ export async function failedCells(settings: RunSettings, io: Io): Promise<Failed
   const chosen = chosenFiles(settings, io);
   const wanted = again.filter(({ file }) => chosen?.has(resolve(io.cwd, file)) !== false);
   if (!settings.quiet) {
-    const what = `of the night of ${newest.slice(0, 16).replace('T', ' ')} UTC`;
+    const what = `of the night of ${newest.at.slice(0, 16).replace('T', ' ')} UTC`;
     io.err(
       wanted.length === 0
         ? `nothing is to be run again ${what}\n`
         : `${countText(wanted.length, 'run')} again ${what}\n`,
     );
   }
-  const [first] = failed;
-  const place = first && {
-    ...{ driver: first.driver, 'no-faults': first.noFaults },
-    kernel: settings.kernel === 'auto' ? first.kernel : settings.kernel,
-    clock: settings.clock === 'auto' ? first.clock : settings.clock,
-  };
-  const own = { ...settings, ...place };
-  const found = await cellsAgain(wanted, own, io);
+  const found = await cellsAgain(wanted, settings, io);
   const [only, ...more] = found.cells;
   // one run would take the directory of the night for its own
   const out =
-    only === undefined || more.length > 0 || own.out === undefined || isRunDirectory(own.out)
-      ? own.out
-      : join(own.out, only.name);
-  return { ...found, settings: { ...own, out } };
+    only === undefined ||
+    more.length > 0 ||
+    settings.out === undefined ||
+    isRunDirectory(settings.out)
+      ? settings.out
+      : join(settings.out, only.name);
+  return { ...found, settings: { ...settings, out } };
 }
 
 function refuseOthers(settings: RunSettings): void {
@@ -104,32 +107,29 @@ function chosenFiles({ file, tag }: RunSettings, io: Io): ReadonlySet<string> | 
   return new Set([...scenarios, ...refused].map((one) => resolve(io.cwd, one.file)));
 }
 
-function valuesOf(command: readonly string[], option: string): readonly string[] {
-  return command.flatMap((word, i) => (command[i - 1] === option ? [word] : []));
+/** A kernel or a clock that is named goes before that of the run. */
+function placeOf(run: RunFile, { kernel, clock }: RunSettings): Cell['asBefore'] {
+  return {
+    driver: run.driver,
+    noFaults: run.noFaults,
+    kernel: kernel === 'auto' ? run.kernel : kernel,
+    clock: clock === 'auto' ? run.clock : clock,
+  };
 }
 
 async function cellsAgain(
   again: readonly Again[],
-  { driver }: RunSettings,
+  settings: RunSettings,
   io: Io,
-): Promise<Pick<FailedCells, 'cells' | 'refused'>> {
+): Promise<AskedCells> {
   const cells: Cell[] = [];
   const refused: Refused[] = [];
-  for (const { file, seed, set, images } of again) {
-    const found = findScenarios([file], [], io);
+  for (const { file, seed, set, images, asBefore } of again) {
+    const { driver } = asBefore ?? settings;
+    const own = { file: [file], tag: [], seed: seed ?? undefined, set, image: images, driver };
+    const found = await askedCells({ ...settings, ...own }, io);
+    cells.push(...found.cells.map((cell) => ({ ...cell, asBefore })));
     refused.push(...found.refused);
-    for (const scenario of found.scenarios) {
-      try {
-        const own = await cellsOf(scenario, {
-          ...{ driver, images: readAssignments(images, '--image'), set: readAssignments(set) },
-          ...(seed !== null && { seeds: String(seed) }),
-        });
-        cells.push(...own);
-      } catch (error) {
-        const { name } = scenario.data;
-        refused.push({ scenario: name, file: scenario.file, ...sayAndKeep(error, io) });
-      }
-    }
   }
   return { cells, refused };
 }

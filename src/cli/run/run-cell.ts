@@ -53,6 +53,8 @@ export async function runCell(cell: Cell, context: CellContext): Promise<Finishe
 }
 
 export function askedOf(cell: Cell, settings: RunSettings): AskedRun {
-  const { 'no-faults': noFaults, 'pause-at': pauseAt = null } = settings;
-  return { ...askedRun(cell, settings, { noFaults, pauseAt }), keepsFrames: settings.frames };
+  const noFaults = cell.asBefore?.noFaults ?? settings['no-faults'];
+  const pauseAt = settings['pause-at'] ?? null;
+  const place = { ...settings, ...cell.asBefore };
+  return { ...askedRun(cell, place, { noFaults, pauseAt }), keepsFrames: settings.frames };
 }

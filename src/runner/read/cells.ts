@@ -15,6 +15,9 @@ export interface Cell {
   readonly set: Readonly<Record<string, string>>;
   /** `--image` */
   readonly images: Readonly<Record<string, string>>;
+  /** of a run that is made again: where and how it ran, whatever is asked of the others */
+  readonly asBefore?:
+    (Pick<AskedPlace, 'driver' | 'kernel' | 'clock'> & Pick<AskedRun, 'noFaults'>) | undefined;
 }
 
 /** The runs that a scenario is asked for; every one is planned before the first starts. */

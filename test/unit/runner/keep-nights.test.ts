@@ -29,9 +29,10 @@ describe('keepNights', () => {
   };
 
   /** As a run leaves it. */
-  function make(path, night, { outcome = 'pass', scenario = 'flaky-wan' } = {}) {
+  function make(path, night, { outcome = 'pass', scenario = 'flaky-wan', minute = 0 } = {}) {
     mkdirSync(at(path, 'logs'), { recursive: true });
-    const times = { id: path, startedAt: dayOf(night), invokedAt: dayOf(night) };
+    const startedAt = new Date(Date.parse(dayOf(night)) + minute * 60e3).toISOString();
+    const times = { id: path, startedAt, invokedAt: startedAt };
     const own = { ...report.run, ...times, scenario };
     writeFileSync(at(path, 'run.json'), JSON.stringify({ ...run, ...times }));
     writeFileSync(at(path, 'engine.json'), '{}');
@@ -54,6 +55,14 @@ describe('keepNights', () => {
     assert.equal(figures[0].report, null);
     // what is gone is no night that could be removed
     assert.deepEqual(keep(2).removed, []);
+  });
+
+  it('keeps all of a night that has a command for each scenario', () => {
+    for (const night of [1, 2]) {
+      for (const [minute, scenario] of ['a', 'b', 'c'].entries())
+        make(`${scenario}${String(night)}`, night, { scenario, minute });
+    }
+    assert.deepEqual(keep(1).removed, ['a1', 'b1', 'c1']);
   });
 
   it('never takes a run for the old one whose place it has', () => {

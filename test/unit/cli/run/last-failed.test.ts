@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { failedCells } from '../../../../src/cli/run/last-failed.ts';
+import { askedOf } from '../../../../src/cli/run/run-cell.ts';
 import { renderReports } from '../../../../src/report/render-reports.ts';
 import { writeIndex } from '../../../../src/runner/write-index.ts';
 import { scratch } from '../../../scratch.ts';
@@ -21,14 +22,15 @@ describe('--last-failed', () => {
   });
   beforeEach(() => said.splice(0));
 
-  function make(name, day, { outcome, seed = 1, set = [] }) {
+  function make(name, day, { outcome, seed = 1, set = [], minute = 0, place = {} }) {
     const path = join(directory.path(), name);
     mkdirSync(path);
     const file = 'scenarios/two-nodes.yml';
     const command = ['chaos', 'run', file, '--seed', String(seed), ...set.flatMap((one) => ['--set', one])]; // prettier-ignore
-    const times = { id: name, startedAt: night(day), invokedAt: night(day), command };
+    const startedAt = new Date(Date.parse(night(day)) + minute * 60e3).toISOString();
+    const times = { id: name, startedAt, invokedAt: startedAt, command };
     const plan = { ...run.plan, file, seed };
-    writeFileSync(join(path, 'run.json'), JSON.stringify({ ...run, ...times, plan }));
+    writeFileSync(join(path, 'run.json'), JSON.stringify({ ...run, ...times, ...place, plan }));
     writeFileSync(join(path, 'engine.json'), '{}');
     const verdict = { ...report.verdict, outcome };
     const own = { ...report.run, ...times, seed };
@@ -43,14 +45,29 @@ describe('--last-failed', () => {
     const file = 'scenarios/not-there.yml';
     const notRun = { scenario: 'not-there', file, variant: [], seed: null, invokedAt: night(2), reason: 'r' }; // prettier-ignore
     writeIndex(directory.path(), [notRun]);
-    const { cells, refused, settings: own } = await failedCells(settings(), io);
+    const { cells, refused } = await failedCells(settings(), io);
     assert.deepEqual(
       cells.map(({ inputs }) => [inputs.plan.name, inputs.plan.seed]),
       [['two-nodes', 3], ['two-nodes', 4]], // prettier-ignore
     );
     assert.deepEqual(refused.map((one) => one.file), [file]); // prettier-ignore
-    assert.deepEqual([own.kernel, own.clock], [run.kernel, run.clock]);
     assert.match(said[0], /^3 runs again of the night of 2026-12-02 01:00 UTC\n$/u);
+  });
+
+  it('has the failures of all commands of that night, each as it ran', async () => {
+    make('a', 1, { outcome: 'fail', place: { kernel: 'host', clock: 'real', noFaults: true } });
+    make('b', 1, { outcome: 'fail', seed: 2, minute: 5 });
+    make('c', 1, { outcome: 'pass', seed: 3, minute: 10 });
+    const { cells, settings: own } = await failedCells(settings(), io);
+    assert.deepEqual(
+      cells
+        .map((cell) => askedOf(cell, own))
+        .map(({ plan, place, noFaults }) => [plan.seed, place.kernel, place.clock, noFaults]),
+      [
+        [1, 'host', 'real', true],
+        [2, 'embedded', 'warp', false],
+      ],
+    );
   });
 
   it('says that there was nothing, or no night at all', async () => {

@@ -1,0 +1,57 @@
+import { ChaosError } from '../../errors.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { cellsOf, type Cell } from '../../runner/read/cells.ts';
+import { nearName } from '../../scenario/near-name.ts';
+import type { Io } from '../io.ts';
+import { findScenarios } from './find-scenarios.ts';
+import { sayAndKeep, type Refused } from './not-run.ts';
+import { readAssignments, type RunSettings } from './run-settings.ts';
+
+export interface AskedCells {
+  readonly cells: readonly Cell[];
+  readonly refused: readonly Refused[];
+}
+
+/** Every run that files, seeds and parameters ask for, and scenarios of which none can be made. */
+export async function askedCells(settings: RunSettings, io: Io): Promise<AskedCells> {
+  const found = findScenarios(settings.file, settings.tag, io);
+  const refused = [...found.refused];
+  const cells: Cell[] = [];
+  for (const scenario of found.scenarios) {
+    try {
+      const own = await cellsOf(scenario, {
+        driver: settings.driver,
+        images: readAssignments(settings.image, '--image'),
+        set: readAssignments(settings.set),
+        // a seed that is named replaces the seeds of the file's sweep
+        seeds: settings.seeds ?? settings.seed?.toString(),
+      });
+      for (const { inputs } of own) checkPause(inputs.plan, settings['pause-at']);
+      cells.push(...own);
+    } catch (error) {
+      const { name } = scenario.data;
+      refused.push({ scenario: name, file: scenario.file, ...sayAndKeep(error, io) });
+    }
+  }
+  if (cells.length === 0 && refused.length === 0) {
+    throw new ChaosError('not-found', `no scenario has the tags ${settings.tag.join(', ')}`);
+  }
+  return { cells, refused };
+}
+
+function checkPause(plan: Plan, step: string | undefined): void {
+  if (step === undefined) return;
+  const live = plan.steps.find(({ latest }) => latest !== undefined);
+  if (live !== undefined) {
+    throw new ChaosError(
+      'usage',
+      `--pause-at: signals move step ${live.id} of ${plan.file}, and they don't pause`,
+    );
+  }
+  if (plan.steps.some(({ id }) => id === step)) return;
+  const ids = plan.steps.map(({ id }) => id);
+  const near = nearName(step, ids);
+  throw new ChaosError('usage', `--pause-at: ${plan.file} has no step ${step}`, {
+    hint: near === undefined ? `it has ${ids.join(', ')}` : `did you mean ${near}?`,
+  });
+}
