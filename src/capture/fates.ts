@@ -1,4 +1,7 @@
+import { firstWhere } from '../first-where.ts';
 import type { Direction } from '../want/want.ts';
+import { FrameComments } from './comments.ts';
+import { InFlight, keyOf, type Entered } from './in-flight.ts';
 import type { Acting, WireFaults } from './wire-faults.ts';
 
 /** A frame that was seen at one end of a wire. */
@@ -10,28 +13,56 @@ export interface SeenFrame {
   readonly bytes: Uint8Array;
 }
 
-/** Nothing on a wire is kept for longer. */
-const LONGEST_NS = 10e9;
-/** Where nothing makes frames wait, one that has not left by then is lost. */
+/** Where frames were not seen to wait, one that has not left by then is lost. */
 const LONGEST_UNDELAYED_NS = 0.1e9;
 /** what is less is no work of a fault: two steps of the warp clock */
 const LEAST_DELAY_NS = 50e3;
 /** beside the MTU: Ethernet header and two tags */
 const HEADER_BYTES = 22;
-
-interface Entered {
-  readonly index: number;
-  readonly tNs: number;
-  readonly acting: Acting;
-  left: boolean;
-}
+/** Frames that have not left take memory: after so many, those that are overdue by this much are given up. */
+const SETTLE = { everyFrames: 1e6, overdueNs: 10e9 } as const;
+/** A copy is close behind its original: so many of those are remembered, at least. */
+const MOST_ORIGINALS = 10_000;
 
 /** One direction of a wire. */
-interface WayState {
-  /** by content */
-  readonly waiting: Map<number, Entered[]>;
-  /** how long frames take that are like no other */
-  usualNs: number;
+class Way {
+  readonly inFlight: InFlight = new InFlight();
+  /** how long frames take that are like no other, by the steps that delay them */
+  readonly #usualNs = new Map<string, number>();
+  #longestNs = 0;
+  /** frames that have left and may leave again, by content */
+  #originals = { young: new Map<number, Entered>(), old: new Map<number, Entered>() };
+
+  /** undefined: no frame has shown it */
+  usualNs({ delaying }: Acting): number | undefined {
+    return this.#usualNs.get(orOf(delaying));
+  }
+
+  took({ delaying }: Acting, delayNs: number): void {
+    const steps = orOf(delaying);
+    const usualNs = this.#usualNs.get(steps) ?? delayNs;
+    this.#usualNs.set(steps, usualNs + (delayNs - usualNs) / 8);
+    this.#longestNs = Math.max(this.#longestNs, delayNs);
+  }
+
+  /** After so long a frame that has not left is lost. */
+  get dueNs(): number {
+    return Math.max(LONGEST_UNDELAYED_NS, 2 * this.#longestNs);
+  }
+
+  mayLeaveAgain(entered: Entered): void {
+    const { young } = this.#originals;
+    young.set(entered.key, entered);
+    if (young.size >= MOST_ORIGINALS) this.#originals = { young: new Map(), old: young };
+  }
+
+  /** Each is copied at most once. */
+  takeOriginal(key: number): Entered | undefined {
+    const { young, old } = this.#originals;
+    const original = young.get(key) ?? old.get(key);
+    if (original !== undefined) for (const each of [young, old]) each.delete(key);
+    return original;
+  }
 }
 
 /**
@@ -42,102 +73,85 @@ interface WayState {
 export class FrameFates {
   readonly #faults: WireFaults;
   readonly #mtuOf: (link: string) => number;
-  readonly #ways = new Map<string, WayState>();
-  readonly #comments = new Map<number, string>();
+  readonly #ways = new Map<string, Way>();
+  readonly #comments = new FrameComments();
+  /** when frames may have left unseen, the earliest first */
+  readonly #blind: { readonly fromNs: number; readonly toNs: number }[] = [];
   #count = 0;
-  #endNs = -Infinity;
-  /** frames lost by the capture: up to there nobody knows what has left */
-  #blindToNs = -Infinity;
+  #lastNs = -Infinity;
 
   constructor(faults: WireFaults, mtuOf: (link: string) => number) {
     this.#faults = faults;
     this.#mtuOf = mtuOf;
   }
 
-  see(frame: SeenFrame): void {
-    const { tNs, link, direction, leaves, bytes } = frame;
+  see({ tNs, link, direction, leaves, bytes }: SeenFrame): void {
     const index = this.#count++;
-    this.#endNs = Math.max(this.#endNs, tNs);
+    this.#lastNs = Math.max(this.#lastNs, tNs);
     const name = `${link} ${direction}`;
-    const way = this.#ways.get(name) ?? { waiting: new Map<number, Entered[]>(), usualNs: 0 };
+    const way = this.#ways.get(name) ?? new Way();
     this.#ways.set(name, way);
-    const { waiting } = way;
-    const key = hashOf(bytes);
-    const same = waiting.get(key);
-    if (leaves) {
-      this.#left(frame, index, way, same);
-      return;
-    }
-    // a segment of this length is cut up on its way: what leaves is not the same
+    if (this.#count % SETTLE.everyFrames === 0) this.#settle(tNs - SETTLE.overdueNs);
+    // a segment of this length may be cut up on its way: what leaves is not the same
     if (bytes.length > this.#mtuOf(link) + HEADER_BYTES) return;
-    const acting = this.#faults.at(link, direction, tNs);
-    const entered = { index, tNs, acting, left: false };
-    if (same === undefined) waiting.set(key, [entered]);
-    else same.push(entered);
-    if (same !== undefined && same.length > 1) this.#settle(same, tNs - LONGEST_NS);
-    if (index % 100_000 === 0) this.#settleAll(tNs - LONGEST_NS);
+    const seen = { index, tNs, key: keyOf(bytes), acting: this.#faults.at(link, direction, tNs) };
+    if (leaves) this.#left(way, seen, bytes);
+    else way.inFlight.add(seen, bytes);
   }
 
-  /** The capture had no room for some. */
+  /** The capture had no room for some, since the last one that was seen. */
   lost(tNs: number): void {
-    this.#blindToNs = tNs;
+    this.#blind.push({ fromNs: this.#lastNs, toNs: tNs });
   }
 
-  #left(
-    { tNs, link, direction }: SeenFrame,
-    index: number,
-    way: WayState,
-    same: readonly Entered[] = [],
-  ): void {
+  #left(way: Way, { index, tNs, key, acting }: Entered, bytes: Uint8Array): void {
+    const { inFlight } = way;
     // of frames that are all alike it is the one that took as long as others do
-    const open = same.filter(({ left }) => !left);
-    const offNs = (entered: Entered): number => Math.abs(tNs - entered.tNs - way.usualNs);
-    const [first, ...others] = open;
-    const entered = others.reduce((a, b) => (offNs(b) <= offNs(a ?? b) ? b : a), first);
-    if (entered === undefined) {
-      const twin = same.at(-1);
-      const { sending } = this.#faults.at(link, direction, tNs);
-      if (twin !== undefined && twin.acting.delaying.length > 0)
-        this.#comments.set(index, `a duplicate made by ${orOf(twin.acting.delaying)}`);
-      else if (sending.length > 0) this.#comments.set(index, `put here by ${orOf(sending)}`);
+    const likelyNs = tNs - (way.usualNs(acting) ?? 0);
+    const offNs = (frame?: Entered): number => Math.abs((frame?.tNs ?? Infinity) - likelyNs);
+    const same = inFlight.nearest(key, likelyNs);
+    const original = way.takeOriginal(key);
+    if (original !== undefined && offNs(original) < offNs(same)) {
+      this.#comments.set(index, `a duplicate made by ${orOf(original.acting.duplicating)}`);
       return;
     }
-    entered.left = true;
+    const entered = same ?? inFlight.original(bytes, likelyNs);
+    if (entered === undefined) {
+      if (acting.sending.length > 0)
+        this.#comments.set(index, `put here by ${orOf(acting.sending)}`);
+      return;
+    }
+    inFlight.remove(entered);
+    const { delaying, duplicating, corrupting } = entered.acting;
     const delayNs = tNs - entered.tNs;
-    if (open.length === 1) way.usualNs += (delayNs - way.usualNs) / 8;
-    const { delaying } = entered.acting;
-    if (delaying.length === 0 || delayNs < LEAST_DELAY_NS) return;
-    const ms = (delayNs / 1e6).toFixed(3).replace(/\.?0+$/u, '');
-    this.#comments.set(index, `delayed by ${orOf(delaying)}: ${ms} ms`);
+    if (!inFlight.has(entered.key)) way.took(entered.acting, delayNs);
+    if (duplicating.length > 0) way.mayLeaveAgain(entered);
+    if (same === undefined) this.#comments.set(index, `corrupted by ${orOf(corrupting)}`);
+    else if (delaying.length > 0 && delayNs >= LEAST_DELAY_NS) {
+      const isKnown = way.usualNs(entered.acting) !== undefined;
+      this.#comments.set(index, `delayed by ${orOf(delaying)}`, isKnown ? delayNs : 0);
+    }
   }
 
-  #settleAll(beforeNs: number): void {
-    for (const { waiting } of this.#ways.values()) {
-      for (const [key, same] of waiting) {
-        this.#settle(same, beforeNs);
-        if (same.length === 0) waiting.delete(key);
+  /** Those that should have left by then never will. */
+  #settle(byNs: number): void {
+    for (const way of this.#ways.values()) {
+      for (const { index, tNs, acting } of way.inFlight.takeBefore(byNs - way.dueNs)) {
+        const isSlow = acting.delaying.length > 0 && way.usualNs(acting) === undefined;
+        const dueNs = tNs + Math.max(way.dueNs, isSlow ? SETTLE.overdueNs : 0);
+        const blind = this.#blind[firstWhere(this.#blind, ({ toNs }) => toNs >= tNs)];
+        if (dueNs < (blind?.fromNs ?? this.#lastNs)) this.#comments.set(index, lostText(acting));
       }
     }
   }
 
-  /** Those that entered before have left, or never will. */
-  #settle(same: Entered[], beforeNs: number): void {
-    let old = 0;
-    for (; (same[old]?.tNs ?? Infinity) < beforeNs; old++) {
-      const { left, index, tNs, acting } = same[old] as Entered;
-      if (!left && tNs > this.#blindToNs) this.#comments.set(index, lostText(acting));
-    }
-    same.splice(0, old);
-  }
-
-  /** All have been seen. */
-  end(): void {
-    for (const { waiting } of this.#ways.values()) {
-      for (const same of waiting.values()) {
-        const isDelayed = same.some(({ acting }) => acting.delaying.length > 0);
-        this.#settle(same, this.#endNs - (isDelayed ? LONGEST_NS : LONGEST_UNDELAYED_NS));
-      }
-    }
+  /**
+   * All have been seen.
+   * @param endNs up to when the capture went on; default: its last frame
+   */
+  end(endNs: number = this.#lastNs): void {
+    this.#lastNs = endNs;
+    this.#settle(endNs);
     this.#ways.clear();
   }
 
@@ -155,14 +169,4 @@ function lostText({ dropping }: Acting): string {
 
 function orOf(steps: readonly string[]): string {
   return steps.join(' or ');
-}
-
-/** FNV-1a, two of them: 52 bits */
-function hashOf(bytes: Uint8Array): number {
-  let [a, b] = [0x811c9dc5, 0x1234567];
-  for (const byte of bytes) {
-    a = Math.imul(a ^ byte, 0x01000193);
-    b = Math.imul(b ^ byte, 0x0100019d) + 1;
-  }
-  return (a >>> 6) * 2 ** 26 + (b >>> 6);
 }

@@ -1,3 +1,4 @@
+import { firstWhere } from '../first-where.ts';
 import type { RunEvent } from '../record/events.ts';
 import type { Direction } from '../want/want.ts';
 
@@ -5,12 +6,15 @@ import type { Direction } from '../want/want.ts';
 export interface Acting {
   readonly dropping: readonly string[];
   readonly delaying: readonly string[];
+  readonly duplicating: readonly string[];
+  readonly corrupting: readonly string[];
   readonly sending: readonly string[];
 }
 
 const DROPPING: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair'];
+const DELAYING: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
 const SENDING: readonly string[] = ['sent', 'joined'];
-const NOBODY: Acting = { dropping: [], delaying: [], sending: [] };
+const NOBODY: Acting = { dropping: [], delaying: [], duplicating: [], corrupting: [], sending: [] };
 
 interface Way {
   readonly moments: readonly number[];
@@ -27,7 +31,9 @@ export class WireFaults {
     const quantities = new Map<string, Map<string, Set<string>>>();
     for (const event of events) {
       if (event.type === 'edge' && event.edge === 'on') {
-        spans.set(event.step, [...(spans.get(event.step) ?? []), [event.from, Infinity]]);
+        const own = spans.get(event.step) ?? [];
+        spans.set(event.step, own);
+        own.push([event.from, Infinity]);
       } else if (event.type === 'edge' && event.edge === 'off') {
         const last = spans.get(event.step)?.at(-1);
         if (last !== undefined) last[1] = event.to;
@@ -38,6 +44,8 @@ export class WireFaults {
         const own = steps.get(event.step) ?? new Set();
         steps.set(event.step, own);
         if (event.type === 'dose') own.add(event.quantity);
+        // netem does not count what it corrupts, so that has no dose
+        else if (/\bcorrupt \d/u.test(event.readBack)) own.add('corrupt').add('impair');
       }
     }
     for (const [way, steps] of quantities) this.#ways.set(way, wayOf(steps, spans));
@@ -46,13 +54,7 @@ export class WireFaults {
   at(link: string, direction: Direction, tNs: number): Acting {
     const way = this.#ways.get(`${link} ${direction}`);
     if (way === undefined) return NOBODY;
-    let [low, high] = [0, way.moments.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((way.moments[middle] ?? Infinity) <= tNs) low = middle + 1;
-      else high = middle;
-    }
-    return way.acting[low - 1] ?? NOBODY;
+    return way.acting[firstWhere(way.moments, (moment) => moment > tNs) - 1] ?? NOBODY;
   }
 }
 
@@ -60,25 +62,32 @@ function wayOf(
   steps: ReadonlyMap<string, ReadonlySet<string>>,
   spans: ReadonlyMap<string, readonly (readonly [number, number])[]>,
 ): Way {
-  const own = [...steps].flatMap(([step, quantities]) =>
-    (spans.get(step) ?? []).map(([fromNs, toNs]) => ({ step, quantities, fromNs, toNs })),
+  const edges = [...steps.keys()].flatMap((step) =>
+    (spans.get(step) ?? []).flatMap(([fromNs, toNs]) => [
+      { step, atNs: fromNs, by: 1 },
+      { step, atNs: toNs, by: -1 },
+    ]),
   );
-  const moments = [...new Set(own.flatMap(({ fromNs, toNs }) => [fromNs, toNs]))];
-  moments.sort((a, b) => a - b);
-  const acting = moments.map((moment): Acting => {
-    const there = own.filter(({ fromNs, toNs }) => fromNs <= moment && moment < toNs);
-    const doing = (does: (quantity: string) => boolean): readonly string[] =>
-      there
-        // a run that ended early has no doses: then each may have
-        .filter(({ quantities }) => quantities.size === 0 || [...quantities].some(does))
-        .map(({ step }) => step);
+  edges.sort((a, b) => a.atNs - b.atNs);
+  // edges take time: a step may be on again before it is known to be off
+  const inForce = new Map<string, number>();
+  const doing = (wanted: readonly string[]): readonly string[] =>
+    [...inForce.keys()].filter((step) => {
+      const quantities = steps.get(step) ?? new Set();
+      // a run that ended early has no doses: then each may have
+      return quantities.size === 0 || wanted.some((quantity) => quantities.has(quantity));
+    });
+  const acting = edges.map(({ step, by }): Acting => {
+    const count = (inForce.get(step) ?? 0) + by;
+    if (count === 0) inForce.delete(step);
+    else inForce.set(step, count);
     return {
-      dropping: doing((quantity) => DROPPING.includes(quantity)),
-      delaying: doing(
-        (quantity) => !['cut', 'carrier', 'loss', 'refused', ...SENDING].includes(quantity),
-      ),
-      sending: doing((quantity) => SENDING.includes(quantity)),
+      dropping: doing(DROPPING),
+      delaying: doing(DELAYING),
+      duplicating: doing(['duplicate']),
+      corrupting: doing(['corrupt']),
+      sending: doing(SENDING),
     };
   });
-  return { moments, acting };
+  return { moments: edges.map(({ atNs }) => atNs), acting };
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import { hearServices } from '../lab/hear-services.ts';
@@ -9,7 +10,8 @@ import type { Room, RoomReport } from '../wire/room.ts';
 import { conditionStates, waitUntilHeld } from './conditions.ts';
 import { EventLog } from './event-log.ts';
 import type { RunEndReason, RunEvent } from '../record/events.ts';
-import { FRAMES_ASKED_FILE, FRAMES_FILE } from '../record/frames-asked.ts';
+import { FRAMES_FILE } from '../host/frame-file.ts';
+import type { RoomOptions } from '../wire/room.ts';
 import { LOG_TIMES_FILE } from '../record/log-times.ts';
 import type { Outer } from './outer.ts';
 import type { EngineFile } from '../record/engine-file.ts';
@@ -45,7 +47,7 @@ interface Run extends LabSite {
 export async function runEngine(file: EngineFile, directory: string, outer: Outer): Promise<void> {
   const site = openLabSite(directory, {
     sendAhead: file.kernel === 'embedded',
-    frames: { askedIn: join(directory, FRAMES_ASKED_FILE), path: join(directory, FRAMES_FILE) },
+    frames: keeperOfFrames(file, directory),
   });
   const { room } = site;
   const worthALine = isWorthALine(file.plan);
@@ -77,6 +79,13 @@ export async function runEngine(file: EngineFile, directory: string, outer: Oute
   if (log.failure !== null) outer.tell({ type: 'log-failed', code: codeOf(log.failure) });
   await endLab(run, lab, outer);
   outer.tell({ type: 'done', reason, digest });
+}
+
+function keeperOfFrames({ clock }: EngineFile, directory: string): RoomOptions['frames'] {
+  // even to look for the file would make another run
+  if (clock === 'warp') return { by: 'kernel' };
+  const path = join(directory, FRAMES_FILE);
+  return existsSync(path) ? { by: 'room', path } : undefined;
 }
 
 function prepare(file: EngineFile, site: LabSite, outer: Outer, log: EventLog): Run {

@@ -1,16 +1,25 @@
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { ChaosError } from '../errors.ts';
+
+/** In a run directory. A run keeps its frames if this is there, empty, when it starts. */
+export const FRAMES_FILE = 'frames.bin';
+
+/** What is beyond it is counted, and not kept. */
+export const MOST_FRAMES_BYTES: number = 4 * 2 ** 30;
 
 /**
- * Frames of many wires in one file, as a capture writes them: 16 bytes each before the frame itself. Little-endian.
+ * Frames of many wires in one file: 16 bytes each before the frame itself. Little-endian. The embedded kernel writes the same
+ * (patch 0017).
  *
- *   f64  ns      u32  bytes that follow      u16  number of the wire      u8  direction and stage, or NAME      u8  0
+ *   i64  ns      u32  bytes that follow      u16  number of the wire      u16  flags
  */
 const HEADER_BYTES = 16;
-const FLAG = { BACKWARD: 1, LEAVES: 2, NAME: 4, LOST: 8 } as const;
+const FLAG = { BACKWARD: 1, LEAVES: 2, LOST: 4, END: 8 } as const;
 const PIECE_BYTES = 4 * 2 ** 20;
 
 export interface FiledFrame {
   readonly tNs: number;
+  /** 1 is the first link of the lab */
   readonly wire: number;
   readonly direction: 'a>b' | 'b>a';
   /** at the far end, after all faults; otherwise it enters */
@@ -21,9 +30,9 @@ export interface FiledFrame {
 
 export type FrameFileRecord =
   | ({ readonly type: 'frame' } & FiledFrame)
-  /** from now on that number is this link */
-  | { readonly type: 'name'; readonly wire: number; readonly link: string }
-  /** so many frames were not kept, up to this moment */
+  /** a file without it was cut short */
+  | { readonly type: 'end'; readonly tNs: number }
+  /** so many frames were not kept, between the one before and this moment */
   | { readonly type: 'lost'; readonly tNs: number; readonly frames: number };
 
 export class FrameFileWriter {
@@ -39,10 +48,6 @@ export class FrameFileWriter {
     this.#mostBytes = mostBytes;
   }
 
-  name(wire: number, link: string): void {
-    this.#add(0, wire, FLAG.NAME, Buffer.from(link));
-  }
-
   lost(tNs: number, frames: number): void {
     const count = Buffer.alloc(4);
     count.writeUInt32LE(frames);
@@ -51,7 +56,8 @@ export class FrameFileWriter {
 
   /** Beyond the limit frames are only counted. */
   frame({ tNs, wire, direction, leaves, bytes }: FiledFrame): void {
-    if (this.#written + this.#length + bytes.length + HEADER_BYTES > this.#mostBytes) {
+    const endBytes = this.#written + this.#length + bytes.length + HEADER_BYTES;
+    if (this.#leftOut > 0 || endBytes > this.#mostBytes) {
       this.#leftOut += 1;
       return;
     }
@@ -62,7 +68,7 @@ export class FrameFileWriter {
   #add(tNs: number, wire: number, flags: number, bytes: Uint8Array): void {
     if (this.#length + HEADER_BYTES + bytes.length > PIECE_BYTES) this.#flush();
     const at = this.#length;
-    this.#piece.writeDoubleLE(tNs, at);
+    this.#piece.writeBigInt64LE(BigInt(Math.round(tNs)), at);
     this.#piece.writeUInt32LE(bytes.length, at + 8);
     this.#piece.writeUInt16LE(wire, at + 12);
     this.#piece.writeUInt16LE(flags, at + 14);
@@ -80,22 +86,31 @@ export class FrameFileWriter {
 
   close(tNs: number): void {
     if (this.#leftOut > 0) this.lost(tNs, this.#leftOut);
+    this.#add(tNs, 0, FLAG.END, Buffer.alloc(0));
     this.#flush();
     closeSync(this.#file);
   }
 }
 
-/** All records of such a file, in the order in which they were written. */
+/**
+ * All records of such a file, in the order in which they were written.
+ * @throws ChaosError 'invalid'
+ */
 export function* readFrameFile(path: string): Generator<FrameFileRecord> {
   const file = openSync(path, 'r');
   try {
-    let piece = Buffer.alloc(PIECE_BYTES);
+    const piece = Buffer.alloc(PIECE_BYTES);
     let length = 0;
     for (;;) {
       const read = readSync(file, piece, length, piece.length - length, null);
       length += read;
       let at = 0;
       while (at + HEADER_BYTES <= length) {
+        if (!isHeader(piece, at)) {
+          throw new ChaosError('invalid', `${path} is damaged: it holds what is no frame`, {
+            hint: 'without this file a run in the warp clock is made again for its frames',
+          });
+        }
         const next = at + HEADER_BYTES + piece.readUInt32LE(at + 8);
         if (next > length) break;
         yield recordAt(piece, at, next);
@@ -104,23 +119,32 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
       if (read === 0) return;
       piece.copyWithin(0, at, length);
       length -= at;
-      // one that is longer than all of it
-      if (length === piece.length) piece = Buffer.concat([piece, Buffer.alloc(piece.length)]);
     }
   } finally {
     closeSync(file);
   }
 }
 
+function isHeader(piece: Buffer, at: number): boolean {
+  const bytes = piece.readUInt32LE(at + 8);
+  const flags = piece.readUInt16LE(at + 14);
+  if (flags === FLAG.END) return bytes === 0;
+  if (flags === FLAG.LOST) return bytes === 4;
+  return flags <= FLAG.BACKWARD + FLAG.LEAVES && bytes > 0 && bytes < PIECE_BYTES - HEADER_BYTES;
+}
+
 function recordAt(piece: Buffer, at: number, next: number): FrameFileRecord {
-  const tNs = piece.readDoubleLE(at);
+  const tNs = piece.readInt32LE(at + 4) * 2 ** 32 + piece.readUInt32LE(at);
   const wire = piece.readUInt16LE(at + 12);
   const flags = piece.readUInt16LE(at + 14);
   const bytes = piece.subarray(at + HEADER_BYTES, next);
-  if ((flags & FLAG.NAME) !== 0) return { type: 'name', wire, link: bytes.toString('utf8') };
-  if ((flags & FLAG.LOST) !== 0) return { type: 'lost', tNs, frames: bytes.readUInt32LE(0) };
+  if (flags === FLAG.END) return { type: 'end', tNs };
+  if (flags === FLAG.LOST) return { type: 'lost', tNs, frames: bytes.readUInt32LE(0) };
   return {
-    ...{ type: 'frame', tNs, wire, bytes },
+    type: 'frame',
+    tNs,
+    wire,
+    bytes,
     direction: (flags & FLAG.BACKWARD) === 0 ? 'a>b' : 'b>a',
     leaves: (flags & FLAG.LEAVES) !== 0,
   };

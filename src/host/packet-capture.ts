@@ -6,6 +6,8 @@ import { AF, SO, SOCK, SOL, setReceiveBuffer, setSocketOption } from './socket.t
 
 const PACKET_STATISTICS = 6;
 const PACKET_AUXDATA = 8;
+/** of the embedded kernel: patch 0017 */
+const PACKET_TO_HOST = 0x6368;
 /** struct tpacket_auxdata, linux/if_packet.h: a VLAN tag that the kernel has taken out of the frame */
 const AUXDATA = { status: 0, vlanTci: 16, vlanTpid: 18 } as const;
 const TP_STATUS_VLAN_VALID = 1 << 4;
@@ -131,6 +133,14 @@ export class PacketCapture {
     const yes = Buffer.alloc(4);
     yes.writeInt32LE(1);
     libc.setsockopt(this.fd, SOL.PACKET, PACKET_AUXDATA, yes, yes.length);
+  }
+
+  /** The embedded kernel writes all frames of wires, whatever the filter says, to a file of the host if it was given one. */
+  offerToHost(originNs: number, mostBytes: number): void {
+    const request = Buffer.alloc(16);
+    request.writeBigInt64LE(BigInt(originNs), 0);
+    request.writeBigUInt64LE(BigInt(mostBytes), 8);
+    libc.setsockopt(this.fd, SOL.PACKET, PACKET_TO_HOST, request, request.length);
   }
 
   /** Every frame that waits in the socket. */

@@ -103,9 +103,10 @@ function fixedAddresses(): readonly string[] {
   return setarch;
 }
 
-/** Open directories (and a disk), in the order of their numbers in GUEST_FD. */
+/** Open directories and files, in the order of their numbers in GUEST_FD. */
 function guestDescriptors({
   runDirectory,
+  frames,
   docker,
   layers = [],
   node = dirname(process.execPath),
@@ -113,7 +114,7 @@ function guestDescriptors({
   const paths = [kernelFiles, distDirectory(), modulesDirectory(), runDirectory, node];
   const opened = paths.map((path) => openSync(path, 'r'));
   // the numbers of those that follow are in the argument vector, so the places before them are always taken
-  if (docker !== undefined || layers.length > 0) opened.push(nothing());
+  opened.push(frames === undefined ? nothing() : openSync(frames, 'w'));
   if (docker !== undefined) {
     opened.push(openSync(docker.programs, 'r'));
     opened.push(openSync(docker.disk, 'r'));

@@ -6,7 +6,7 @@ import { SYSTEM_PATH } from './find-program.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 import type { GuestDocker } from './sandbox.ts';
 
-/** File descriptors of the kernel process, by number: 3 is the engine's console, the others are host directories. */
+/** File descriptors of the kernel process, by number: 3 is the engine's console, the others are directories and files of the host. */
 export const GUEST_FD = {
   console: 3,
   init: 4,
@@ -14,7 +14,8 @@ export const GUEST_FD = {
   modules: 6,
   runDirectory: 7,
   node: 8,
-  // 9 is nobody's
+  /** a file for every frame of the run, or one that cannot be written */
+  frames: 9,
   programs: 10,
   disk: 11,
   /** the first of as many as there are */
@@ -78,7 +79,7 @@ export function guestArguments(options: GuestOptions): readonly string[] {
     'con=null',
     'con0=null,fd:1',
     `con1=fd:${GUEST_FD.console}`,
-    ...(clock === 'warp' ? time : []),
+    ...(clock === 'warp' ? [...time, `af_packet.host_fd=${GUEST_FD.frames}`] : []),
     ...(docker === undefined ? [] : [`ubd0r=/proc/self/fd/${GUEST_FD.disk}`, 'chaos_docker=1']),
     ...(layers.length === 0
       ? []

@@ -4,6 +4,7 @@ import { createGunzip } from 'node:zlib';
 import { ChaosError, messageOf } from '../errors.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { eventsFileOf, isCompressed } from './read-log-file.ts';
+import { readRunFile } from './run-directory.ts';
 
 /** Two logs are the same bytes, or this is where they part. */
 export interface LogDifference {
@@ -55,6 +56,20 @@ function textOf(path: string): AsyncIterable<string> {
   // an error of any of them is thrown to who reads the last one
   const text = isCompressed(path) ? pipeline(file, createGunzip(), () => undefined) : file;
   return text.setEncoding('utf8');
+}
+
+/** How a run that was made again differs from the first one, and what of the build is another, a line each; none: the same bytes. */
+export async function replayDifferences(then: string, now: string): Promise<readonly string[]> {
+  const difference = await firstDifference(then, now);
+  if (difference === undefined) return [];
+  const parts = buildDifferences(readRunFile(then), readRunFile(now));
+  return [
+    `another run: line ${String(difference.line)} of events.ndjson differs`,
+    `  then  ${difference.then ?? '(the log ends)'}`,
+    `  now   ${difference.now ?? '(the log ends)'}`,
+    ...parts.map((part) => `  ${part}`),
+    ...(parts.length === 0 ? ['  nothing of the build is another: that is a fault of chaos'] : []),
+  ];
 }
 
 type Built = Pick<RunFile, 'build' | 'versions' | 'images'>;

@@ -12,9 +12,9 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import { exists, ifThere } from '../host/absent.ts';
 import { tryLock } from '../host/file-lock.ts';
+import { FRAMES_FILE } from '../host/frame-file.ts';
 import { writeNamed } from '../host/full-disk.ts';
 import { engineFileText } from '../record/engine-file.ts';
-import { FRAMES_ASKED_FILE, FRAMES_FILE } from '../record/frames-asked.ts';
 import { LOG_TIMES_FILE } from '../record/log-times.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { placeOfUser } from '../host/runtime-directory.ts';
@@ -30,6 +30,9 @@ const MAX_RUN_BYTES = 512 * 2 ** 20;
 
 /** Space that a run keeps for its last words. */
 export const SPARE_FILE = '.spare';
+
+/** Where a run is made again for its frames, as long as that takes. */
+export const FRAMES_REPLAY = '.replay';
 
 /** Of a run that is done, while the loop that it belongs to is not. */
 export const UNFINISHED_LOOP = 'unfinished-loop';
@@ -59,7 +62,7 @@ const OWN_FILES = [
   'engine-output.log',
   'undo.ndjson',
   LOG_TIMES_FILE,
-  FRAMES_ASKED_FILE,
+  FRAMES_REPLAY,
   FRAMES_FILE,
   'frames.pcapng',
   'control.sock',
@@ -227,7 +230,7 @@ export function removeRun(path: string): void {
 
 /** Have the run that is to come here keep every frame. */
 export function askForFrames(runDirectory: string): void {
-  writeNamed(join(runDirectory, FRAMES_ASKED_FILE), '', { mode: FOR_OWNER.file });
+  writeNamed(join(runDirectory, FRAMES_FILE), '', { mode: FOR_OWNER.file });
 }
 
 /** The run.json of a run directory that a user named. */

@@ -5,10 +5,9 @@ import { frameBlock, interfaceBlock, namesBlock, sectionBlock } from '../capture
 import { WireFaults } from '../capture/wire-faults.ts';
 import { ChaosError } from '../errors.ts';
 import { fileError } from '../host/file-error.ts';
-import { readFrameFile, type FrameFileRecord } from '../host/frame-file.ts';
-import type { Topology, TopologyLink } from '../lab/topology.ts';
+import { FRAMES_FILE, readFrameFile, type FiledFrame } from '../host/frame-file.ts';
+import type { Topology } from '../lab/topology.ts';
 import type { RunEvent } from '../record/events.ts';
-import { FRAMES_FILE } from '../record/frames-asked.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { readStartedNs } from './daemon-logs.ts';
 
@@ -28,6 +27,8 @@ export interface PcapWritten {
   readonly touched: ReadonlyMap<string, number>;
   /** frames that the capture had no room for */
   readonly lost: number;
+  /** the capture went on to the end of the run */
+  readonly isWhole: boolean;
 }
 
 /** A run that has kept its frames, with its events. */
@@ -50,17 +51,23 @@ export function writePcapng(kept: KeptRun, asked: PcapAsked, path: string): Pcap
   const fates = new FrameFates(new WireFaults(events), (id) => linkOf.get(id)?.mtu ?? Infinity);
   const names = new AddressNames(topology);
   const fromNs = asked.fromNs ?? (events.some(({ type }) => type === 'ready') ? 0 : -Infinity);
+  const source = join(directory, FRAMES_FILE);
   let lost = 0;
-  for (const { link, record } of framesIn(directory)) {
-    if (record.type === 'lost') {
+  let endNs: number | undefined;
+  for (const record of readFrameFile(source)) {
+    const tNs = record.tNs - originNs;
+    if (record.type === 'end') endNs = tNs;
+    else if (record.type === 'lost') {
       lost += record.frames;
-      fates.lost(record.tNs - originNs);
-    } else if (link !== undefined) {
-      fates.see({ ...record, link, tNs: record.tNs - originNs });
-      names.hear(linkOf.get(link), record);
+      fates.lost(tNs);
+    } else {
+      const { wire, direction, leaves, bytes } = record;
+      const link = topology.links[wire - 1]?.id;
+      if (link !== undefined) fates.see({ tNs, link, direction, leaves, bytes });
+      names.hear(record);
     }
   }
-  fates.end();
+  fates.end(endNs);
 
   const file = new PieceWriter(path);
   try {
@@ -77,8 +84,10 @@ export function writePcapng(kept: KeptRun, asked: PcapAsked, path: string): Pcap
     const numberOf = new Map(shown.map(({ id }, index) => [id, 2 * index]));
     const touched = new Map<string, number>();
     let [index, frames] = [0, 0];
-    for (const { link, record } of framesIn(directory)) {
-      if (record.type !== 'frame' || link === undefined) continue;
+    for (const record of readFrameFile(source)) {
+      if (record.type !== 'frame') continue;
+      const link = topology.links[record.wire - 1]?.id;
+      if (link === undefined) continue;
       const comment = fates.commentOf(index++);
       const tNs = record.tNs - originNs;
       const first = numberOf.get(link);
@@ -93,7 +102,7 @@ export function writePcapng(kept: KeptRun, asked: PcapAsked, path: string): Pcap
         frameBlock({ interface: first + (isAtB ? 1 : 0), tNs, direction, comment }, record.bytes),
       );
     }
-    return { frames, touched, lost };
+    return { frames, touched, lost, isWhole: endNs !== undefined };
   } catch (cause) {
     throw fileError(cause, { does: 'write', path }) ?? cause;
   } finally {
@@ -115,19 +124,6 @@ function originOf(directory: string, events: readonly RunEvent[]): number {
   return startedNs - started.t;
 }
 
-type Frame = Extract<FrameFileRecord, { type: 'frame' }>;
-type Lost = Extract<FrameFileRecord, { type: 'lost' }>;
-
-function* framesIn(
-  directory: string,
-): Generator<{ readonly link: string | undefined; readonly record: Frame | Lost }> {
-  const links = new Map<number, string>();
-  for (const record of readFrameFile(join(directory, FRAMES_FILE))) {
-    if (record.type === 'name') links.set(record.wire, record.link);
-    else yield { link: record.type === 'frame' ? links.get(record.wire) : undefined, record };
-  }
-}
-
 /** Whose IPv4 addresses are whose, by what nodes say of themselves in ARP. One that moves is nobody's. */
 class AddressNames {
   readonly #nodeOf = new Map<string, string>();
@@ -141,8 +137,8 @@ class AddressNames {
 
   readonly found = new Map<string, string>();
 
-  hear(link: TopologyLink | undefined, { leaves, bytes }: Frame): void {
-    if (link === undefined || leaves || bytes.length < 42) return;
+  hear({ leaves, bytes }: FiledFrame): void {
+    if (leaves || bytes.length < 42) return;
     if (bytes[12] !== 0x08 || bytes[13] !== 0x06) return;
     const node = this.#nodeOf.get(Buffer.from(bytes.subarray(22, 28)).toString('hex'));
     const address = bytes.subarray(28, 32).join('.');

@@ -65,14 +65,12 @@ export interface RoomOptions {
    * room when its time has come.
    */
   readonly sendAhead: boolean;
-  readonly frames?: FramesPlace;
-}
-
-export interface FramesPlace {
-  /** if there is this file, every frame is kept; what it says is in record/frames-asked.ts */
-  readonly askedIn: string;
-  /** where; see host/frame-file.ts */
-  readonly path: string;
+  /**
+   * Who keeps every frame (host/frame-file.ts). The embedded kernel is offered them whether they are wanted or not: only
+   * whoever started it knows, so that the run is the same.
+   */
+  readonly frames?:
+    { readonly by: 'kernel' } | { readonly by: 'room'; readonly path: string } | undefined;
 }
 
 /** A thread that is woken for each packet is late by less, on a machine that has time for it. */

@@ -2,13 +2,11 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
-import { FRAMES_FILE } from '../../record/frames-asked.ts';
+import { FRAMES_FILE } from '../../host/frame-file.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { firstDifference } from '../../runner/compare-logs.ts';
 import { judge } from '../../runner/judge.ts';
-import { readReplay } from '../../runner/read/replay.ts';
-import { readRunFile, shortPath } from '../../runner/run-directory.ts';
-import { run as runAgain } from '../../runner/run.ts';
+import { replayForFrames } from '../../runner/replay-for-frames.ts';
+import { readRunFile } from '../../runner/run-directory.ts';
 import { writePcapng, type PcapAsked } from '../../runner/write-pcapng.ts';
 import { nearName } from '../../scenario/near-name.ts';
 import { parseQuantity } from '../../scenario/units.ts';
@@ -17,6 +15,7 @@ import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
 import { startProgress } from '../run/progress.ts';
+import { checkWritable } from '../run/writable-file.ts';
 
 /** What led to a moment, and what came of it. */
 const AROUND_NS = 3e9;
@@ -58,7 +57,7 @@ export const command: Command = defineCommand({
     quiet: { type: 'boolean', about: 'no progress' },
   },
   examples: [
-    ['chaos run flaky-wan --frames --out fw', 'a run that keeps its frames'],
+    ['chaos pcap fw', 'all frames of the run in fw'],
     ['chaos pcap fw --link dci -o dci.pcapng', 'those of one link'],
     ['chaos pcap fw -o - | tshark -r - -Y \'frame.comment contains "dropped by bursts"\'', ''],
   ],
@@ -68,6 +67,7 @@ export const command: Command = defineCommand({
     const kept = readRunFile(directory);
     const asked = askedOf(args, kept);
     const path = args.o ?? join(directory, 'frames.pcapng');
+    if (path !== '-') checkWritable('-o', path, 'frames.pcapng');
     if (exists(join(directory, FRAMES_FILE))) return write(directory, asked, path, io);
     return await writeOfReplay(args, asked, path, io);
   },
@@ -136,7 +136,7 @@ function spanAround(directory: string, name: string): Pick<PcapAsked, 'fromNs' |
 
 function write(directory: string, asked: PcapAsked, path: string, io: Io): number {
   const { source } = judge(directory);
-  const { frames, touched, lost } = writePcapng(
+  const { frames, touched, lost, isWhole } = writePcapng(
     { directory, run: source.run, events: source.events },
     asked,
     path,
@@ -144,6 +144,7 @@ function write(directory: string, asked: PcapAsked, path: string, io: Io): numbe
   // standard output may be the file itself
   const say = path === '-' ? io.err : io.out;
   if (lost > 0) say(`${String(lost)} frames are missing: there was no room for them\n`);
+  if (!isWhole) say('the last frames are missing: the run was killed, or the disk was full\n');
   for (const [what, count] of touched) say(`${String(count).padStart(9)}  ${what}\n`);
   say(`${String(frames).padStart(9)}  frames in ${path === '-' ? 'all' : path}\n`);
   return EXIT.pass;
@@ -156,26 +157,24 @@ async function writeOfReplay(
   path: string,
   io: Io,
 ): Promise<number> {
-  const again = readReplay(directory);
-  io.err(`${directory} has kept no frames: it is run again\n`);
-  using signals = new ProcessSignals();
-  const follow = (prepared: RunFile): ReturnType<typeof startProgress> =>
-    // standard output may be the file itself
-    startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });
-  const now = await runAgain(
-    { ...again, keepsFrames: true },
-    callerOf(io, signals),
-    undefined,
-    follow,
-  );
-  if (signals.exitCode !== undefined) return signals.exitCode;
-  const difference = await firstDifference(directory, now.directory);
-  if (difference === undefined) return write(now.directory, asked, path, io);
-  const other = shortPath(now.directory, io.cwd);
-  io.err(`no file was written: this is another run, so these are not the frames of ${directory}\n`);
-  io.err(`  line ${String(difference.line)} of events.ndjson differs\n`);
-  io.err(`  then  ${difference.then ?? '(the log ends)'}\n`);
-  io.err(`  now   ${difference.now ?? '(the log ends)'}\n`);
-  io.err(`the other run has a report and frames of its own: chaos pcap ${other}\n`);
-  return EXIT.fail;
+  {
+    // Ctrl-C is the run's as long as that goes on, and no longer
+    using signals = new ProcessSignals();
+    const differences = await replayForFrames(directory, callerOf(io, signals), (prepared) => {
+      if (!quiet) io.err(`${directory} is run again for its frames\n`);
+      // standard output may be the file itself
+      return startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });
+    });
+    if (signals.exitCode !== undefined) return signals.exitCode;
+    if (differences.length > 0) {
+      io.err(`${differences.join('\n')}\n`);
+      io.err(`no file was written: these are not the frames of ${directory}\n`);
+      io.err(
+        `  hint: chaos replay ${directory} makes a run of this build, whose frames can be had\n`,
+      );
+      return EXIT.fail;
+    }
+  }
+  if (!quiet) io.err('same bytes: these are its frames\n');
+  return write(directory, asked, path, io);
 }

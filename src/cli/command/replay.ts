@@ -4,9 +4,8 @@ import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import type { Progress } from '../../runner/caller.ts';
-import { buildDifferences, firstDifference } from '../../runner/compare-logs.ts';
+import { replayDifferences } from '../../runner/compare-logs.ts';
 import { readReplay } from '../../runner/read/replay.ts';
-import { readRunFile } from '../../runner/run-directory.ts';
 import { run } from '../../runner/run.ts';
 import { defineCommand, type Command } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
@@ -51,8 +50,11 @@ export const command: Command = defineCommand({
     const again = await run(asked, callerOf(io, signals), out, follow);
     indexAt({ out, isLoop: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;
-    const now = { directory: again.directory, run: readRunFile(again.directory) };
-    return await compare({ directory, run: asked.repeats }, now, io);
+    const differences = await replayDifferences(directory, again.directory);
+    for (const line of differences) io.out(`${line}\n`);
+    if (differences.length > 0) return EXIT.fail;
+    io.out(`same bytes: ${directory} and ${again.directory}\n`);
+    return EXIT.pass;
   },
 });
 
@@ -62,24 +64,4 @@ function checkOut(run: string, out: string | undefined): void {
   throw new ChaosError('usage', `--out: ${out} is the run that is to be repeated`, {
     hint: 'name another directory',
   });
-}
-
-interface Side {
-  readonly directory: string;
-  readonly run: RunFile;
-}
-
-async function compare(then: Side, now: Side, io: Io): Promise<number> {
-  const difference = await firstDifference(then.directory, now.directory);
-  if (difference === undefined) {
-    io.out(`same bytes: ${then.directory} and ${now.directory}\n`);
-    return EXIT.pass;
-  }
-  io.out(`another run: line ${String(difference.line)} of events.ndjson differs\n`);
-  io.out(`  then  ${difference.then ?? '(the log ends)'}\n`);
-  io.out(`  now   ${difference.now ?? '(the log ends)'}\n`);
-  const parts = buildDifferences(then.run, now.run);
-  for (const part of parts) io.out(`  ${part}\n`);
-  if (parts.length === 0) io.out('  nothing of the build is another: that is a fault of chaos\n');
-  return EXIT.fail;
 }

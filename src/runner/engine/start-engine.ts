@@ -1,3 +1,6 @@
+import { join } from 'node:path';
+import { exists } from '../../host/absent.ts';
+import { FRAMES_FILE } from '../../host/frame-file.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';
 import type { Replayed } from '../../undo/replay.ts';
@@ -43,9 +46,11 @@ export async function startEngine(
   try {
     const ofImages = images && holdImages(images, environment, kernel);
     held = ofImages?.held;
+    const frames = join(runDirectory, FRAMES_FILE);
     sandbox = await startSandbox({
       ...{ kernel, clock, seed: plan.seed, runDirectory, ...program, args: [] },
       ...(kernel === 'embedded' && { build: build.kernel }),
+      ...(clock === 'warp' && exists(frames) && { frames }),
       memoryMb: labSizeOf(plan).guestMemoryMb,
       ...ofImages?.given,
       ...docker.sandbox,

@@ -1,7 +1,5 @@
-import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import { FRAMES_ASKED_FILE } from '../../record/frames-asked.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { eventsFileOf } from '../read-log-file.ts';
 import { readRunFile } from '../run-directory.ts';
@@ -22,7 +20,6 @@ export function readReplay(directory: string): AskedRun & { readonly repeats: Ru
   }));
   return {
     ...{ repeats, scenarioText, labText, noFaults, pauseAt },
-    keepsFrames: existsSync(join(directory, FRAMES_ASKED_FILE)),
     name: `replay-${plan.name}-${String(plan.seed)}`,
     plan: { ...plan, topology: { ...plan.topology, nodes } },
     place: { driver, kernel, clock, docker: 'auto' },

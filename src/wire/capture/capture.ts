@@ -1,6 +1,7 @@
 import type { StampConverter } from '../../host/clock.ts';
 import { CONTROL_TRAFFIC, PacketCapture } from '../../host/packet-capture.ts';
 import { EPOLL, type Epoll } from '../../host/epoll.ts';
+import { MOST_FRAMES_BYTES } from '../../host/frame-file.ts';
 import { inNetns } from '../../host/namespaces.ts';
 import { NodeCapture } from './node-capture.ts';
 import { FloodGate } from './flood-gate.ts';
@@ -46,6 +47,11 @@ export class RoomCapture {
   #hear(fd: number): void {
     this.#fds.add(fd);
     this.#epoll.add(fd, EPOLL.IN + EPOLL.ONESHOT);
+  }
+
+  /** @param originNs CLOCK_MONOTONIC ns of lab ns 0 */
+  offerToHost(originNs: number): void {
+    this.#capture.offerToHost(originNs, MOST_FRAMES_BYTES);
   }
 
   /** One of its sockets? */

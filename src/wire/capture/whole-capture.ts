@@ -1,55 +1,33 @@
-import { statSync } from 'node:fs';
 import type { StampConverter } from '../../host/clock.ts';
 import { BPF } from '../../host/classic-bpf.ts';
-import { FrameFileWriter } from '../../host/frame-file.ts';
+import { FrameFileWriter, MOST_FRAMES_BYTES } from '../../host/frame-file.ts';
 import { PacketCapture, WHOLE_FRAME } from '../../host/packet-capture.ts';
 import { otherWay, type Direction } from '../../want/want.ts';
 import { isDirect, type Wire } from '../links/wire.ts';
-import type { FramesPlace } from '../room.ts';
 
 const BUFFER_BYTES = 256 << 20;
 const DRAIN_EVERY_NS = 5e6;
 const EVERYTHING = [{ code: BPF.RETURN, k: WHOLE_FRAME }];
 
-/** What is beyond it is counted, and not kept. */
-const MOST_BYTES = 4 * 2 ** 30;
-
 /**
  * Every frame of every wire, whole, where it enters and where it leaves, written to a file. Nobody in the lab sees anything of
  * it, and nobody wakes up for it: frames wait in the socket, stamped, until the room's thread is awake for something else.
+ * For the real clock: in the warp clock this work would make another run, and the kernel keeps the frames.
  */
 export class WholeCapture {
-  readonly #clock: StampConverter;
-  readonly #place: FramesPlace;
-  readonly #numbers = new Map<string, number>();
+  readonly #capture: PacketCapture;
+  readonly #file: FrameFileWriter;
   readonly #places = new Map<number, { readonly wire: number; readonly direction: Direction }>();
-  #open: { readonly capture: PacketCapture; readonly file: FrameFileWriter } | undefined;
   #nextNs = 0;
 
-  constructor(clock: StampConverter, place: FramesPlace) {
-    this.#clock = clock;
-    this.#place = place;
-  }
-
-  /** If anybody has asked for it. */
-  start(): void {
-    const { askedIn, path } = this.#place;
-    if (statSync(askedIn, { throwIfNoEntry: false }) === undefined) return;
-    this.#open = {
-      file: new FrameFileWriter(path, MOST_BYTES),
-      capture: new PacketCapture(this.#clock, EVERYTHING, BUFFER_BYTES, WHOLE_FRAME),
-    };
+  constructor(clock: StampConverter, path: string) {
+    this.#file = new FrameFileWriter(path, MOST_FRAMES_BYTES);
+    this.#capture = new PacketCapture(clock, EVERYTHING, BUFFER_BYTES, WHOLE_FRAME);
   }
 
   place(wire: Wire): void {
-    const { link, ends } = wire;
-    if (this.#open === undefined || isDirect(wire)) return;
-    let number = this.#numbers.get(link);
-    if (number === undefined) {
-      number = this.#numbers.size;
-      this.#numbers.set(link, number);
-      this.#open.file.name(number, link);
-    }
+    const { number, ends } = wire;
+    if (isDirect(wire)) return;
     this.#places.set(ends.a.deviceIndex, { wire: number, direction: 'a>b' });
     this.#places.set(ends.b.deviceIndex, { wire: number, direction: 'b>a' });
   }
@@ -60,23 +38,21 @@ export class WholeCapture {
   }
 
   #drain(nowNs: number): void {
-    if (this.#open === undefined) return;
-    const { capture, file } = this.#open;
     this.#nextNs = nowNs + DRAIN_EVERY_NS;
-    capture.drain(({ tNs, ifindex, outgoing, bytes }) => {
+    this.#capture.drain(({ tNs, ifindex, outgoing, bytes }) => {
       const place = this.#places.get(ifindex);
       if (place === undefined) return;
       const { wire, direction } = place;
       const way = outgoing ? otherWay(direction) : direction;
-      file.frame({ tNs, wire, direction: way, leaves: outgoing, bytes });
+      this.#file.frame({ tNs, wire, direction: way, leaves: outgoing, bytes });
     });
-    const lost = capture.takeDrops();
-    if (lost > 0) file.lost(nowNs, lost);
+    const lost = this.#capture.takeDrops();
+    if (lost > 0) this.#file.lost(nowNs, lost);
   }
 
   close(nowNs: number): void {
     this.#drain(nowNs);
-    this.#open?.file.close(nowNs);
-    this.#open?.capture.close();
+    this.#file.close(nowNs);
+    this.#capture.close();
   }
 }

@@ -36,6 +36,8 @@ export interface WireEnd {
 
 export interface Wire {
   readonly link: string;
+  /** from 1, in the order of the lab's links */
+  readonly number: number;
   /** 'w1' */
   readonly name: string;
   spec: WireSpec;
@@ -70,6 +72,7 @@ export function newWire(
   });
   return {
     link: spec.link,
+    number,
     name,
     spec,
     ends: { a: end('a', first + 1, first), b: end('b', first + 2, first + 3) },

@@ -59,7 +59,6 @@ export class RoomLoop {
       },
     });
     comeFirst();
-    this.#parts.wholeCapture?.start();
     this.#say({ type: 'started', abilities: this.#parts.abilities });
   }
 

@@ -90,7 +90,8 @@ export function makeParts(context: PartsContext): RoomParts {
   const applier = new RoomApplier({ wires, abilities, now, senders, refusals, gauge });
   const capture = new RoomCapture(clock, context.epoll);
   const { frames } = context.options;
-  const wholeCapture = frames && new WholeCapture(clock, frames);
+  if (frames?.by === 'kernel') capture.offerToHost(context.originNs);
+  const wholeCapture = frames?.by === 'room' ? new WholeCapture(clock, frames.path) : undefined;
   const streams = new RoomStreams(context);
   const logTimes = new RoomLogTimes(now);
   return {

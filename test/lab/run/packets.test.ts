@@ -1,12 +1,20 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join, resolve } from 'node:path';
 import { SEED } from './chaos-run.ts';
 
-const root = fileURLToPath(new URL('../../../', import.meta.url));
+const SCENARIO = resolve('test/lab/run/scenarios/packets.yml');
 
 /** Needs tshark, which reads what chaos wrote: `./setup --tests` installs it. */
 describe('frames for Wireshark', function () {
@@ -14,68 +22,124 @@ describe('frames for Wireshark', function () {
   let directory;
   before(() => {
     directory = mkdtempSync(join(tmpdir(), 'chaos-packets-'));
-    chaos(
-      'run',
-      'scenarios/two-nodes.yml',
-      '--frames',
-      '--quiet',
-      '--seed',
-      SEED,
-      '--out',
-      at('run'),
-    );
-    chaos('pcap', at('run'), '-o', at('all.pcapng'));
+    chaos(0, 'run', SCENARIO, '--seed', SEED, '--out', 'run');
+    cpSync(at('run'), at('plain'), { recursive: true });
+    chaos(0, 'pcap', 'run');
   });
   after(() => {
     rmSync(directory, { recursive: true, force: true });
   });
 
   const at = (name) => join(directory, name);
-  const run = (command, args) =>
-    execFileSync(command, args, { cwd: root, encoding: 'utf8', stdio: 'pipe' });
-  const chaos = (...args) => run(process.execPath, ['dist/cli/main.js', ...args]);
-  const tshark = (filter, ...fields) =>
-    run('tshark', [
-      '-r',
-      at('all.pcapng'),
-      '-Y',
-      filter,
-      '-T',
-      'fields',
-      ...fields.flatMap((f) => ['-e', f]),
-    ])
-      .split('\n')
-      .filter(Boolean)
-      .map((line) => line.split('\t'));
 
-  it('have a comment where a fault has dropped them, on as many as it has counted', () => {
-    const events = readFileSync(at('run/events.ndjson'), 'utf8')
+  function chaos(code, ...args) {
+    const argv = [resolve('dist/cli/main.js'), ...args, '--quiet'];
+    const { status, stdout, stderr } = spawnSync(process.execPath, argv, {
+      cwd: directory,
+      encoding: 'utf8',
+    });
+    assert.equal(status, code, stdout + stderr);
+    return stdout + stderr;
+  }
+
+  function tshark(filter, field, run = 'run') {
+    const argv = ['-r', at(`${run}/frames.pcapng`), '-Y', filter, '-T', 'fields', '-e', field];
+    return execFileSync('tshark', argv, { encoding: 'utf8', stdio: 'pipe' })
+      .split('\n')
+      .slice(0, -1);
+  }
+
+  /** By the kernel's counters. */
+  function hitBy(step, run = 'run') {
+    const hit = readFileSync(at(`${run}/events.ndjson`), 'utf8')
       .trim()
       .split('\n')
-      .map((line) => JSON.parse(line));
-    for (const step of ['lossy', 'dead']) {
-      const doses = events.filter((event) => event.type === 'dose' && event.step === step);
-      const hit = doses.reduce((sum, dose) => sum + dose.hit, 0);
-      assert.ok(hit > 0);
-      const found = tshark(
-        `frame.comment contains "dropped by ${step}"`,
-        'frame.packet_flags_direction',
-      );
-      assert.equal(found.length, hit);
-      assert.ok(
-        found.every(([direction]) => Number(direction) === 2),
-        'they were sent, not received',
-      );
-    }
+      .map((line) => JSON.parse(line))
+      .filter((event) => event.type === 'dose' && event.step === step && event.quantity !== 'delay')
+      .reduce((sum, dose) => sum + dose.hit, 0);
+    assert.ok(hit > 0);
+    return hit;
+  }
+
+  function assertDropped(step, run) {
+    const found = tshark(
+      `frame.comment contains "dropped by ${step}"`,
+      'frame.packet_flags_direction',
+      run,
+    );
+    // sent, not received
+    assert.deepEqual(found.map(Number), Array(hitBy(step, run)).fill(2));
+  }
+
+  it('are the same, of the same run, whether it has kept them or is made again for them', () => {
+    chaos(0, 'run', SCENARIO, '--seed', SEED, '--frames', '--out', 'kept');
+    for (const file of ['events.ndjson', 'frames.bin'])
+      assert.ok(readFileSync(at(`kept/${file}`)).equals(readFileSync(at(`run/${file}`))), file);
+    const added = readdirSync(at('run')).filter((name) => !readdirSync(at('plain')).includes(name));
+    assert.deepEqual(added, ['frames.bin', 'frames.pcapng']);
+    assert.equal(statSync(at('run/frames.bin')).mode & 0o777, 0o600);
+    assert.ok(!readdirSync(directory).includes('reports'));
   });
 
-  it('are at both ends of the link otherwise, at the times of the report', () => {
-    const seen = tshark(
-      'icmp.type == 8 && frame.time_epoch >= 5 && frame.time_epoch < 6',
-      'frame.interface_name',
+  it('are not written where that gives another run', () => {
+    cpSync(at('plain'), at('other'), { recursive: true });
+    const run = JSON.parse(readFileSync(at('other/run.json'), 'utf8'));
+    run.plan.seed += 1;
+    run.build.engine = 'older';
+    writeFileSync(at('other/run.json'), JSON.stringify(run));
+    assert.match(
+      chaos(1, 'pcap', 'other'),
+      /differs\n.*engine: older, now .*no file was written/su,
     );
-    // 100 pings a second, each sent by one node and received by the other
-    assert.equal(seen.length, 200);
-    assert.equal(seen.filter(([name]) => name === 'left:eth1').length, 100);
+    assert.deepEqual(readdirSync(at('other')), readdirSync(at('plain')));
+  });
+
+  it('have a comment where a fault has dropped or copied them, on as many as it has counted', () => {
+    for (const step of ['lossy', 'dead', 'far']) assertDropped(step);
+    assert.equal(
+      tshark('frame.comment == "a duplicate made by twice"', 'frame.number').length,
+      hitBy('twice'),
+    );
+  });
+
+  it('have one where tshark finds a wrong checksum, and none of those is called dropped', () => {
+    const said = tshark('icmp.checksum.status == "Bad"', 'frame.comment');
+    assert.deepEqual(new Set(said), new Set(['corrupted by noisy']));
+    assert.ok(tshark('udp && frame.comment == "corrupted by noisy"', 'frame.number').length > 0);
+    assert.deepEqual(tshark('frame.comment contains "dropped by noisy"', 'frame.number'), []);
+  });
+
+  it('say how long they were delayed', () => {
+    const said = tshark(
+      'frame.comment contains "delayed by far" && frame.time_epoch < 16',
+      'frame.comment',
+    );
+    assert.ok(said.length > 400);
+    for (const comment of said) assert.match(comment, /^delayed by far: 25(\.\d+)? ms$/u);
+  });
+
+  it('are at both ends of their link otherwise, with their tag, at the times of the report', () => {
+    const second = 'icmp.type == 8 && frame.time_epoch >= 4.5 && frame.time_epoch < 5.5';
+    const ends = (filter) => tshark(`${second} && ${filter}`, 'frame.interface_name');
+    assert.deepEqual(ends('!vlan'), Array(100).fill(['left:eth1', 'right:eth1']).flat());
+    assert.deepEqual(ends('vlan.id == 7'), Array(10).fill(['left:eth2', 'right:eth2']).flat());
+  });
+
+  it('say that their file was cut short, and refuse one that is none', () => {
+    cpSync(at('run'), at('cut'), { recursive: true });
+    assert.doesNotMatch(chaos(0, 'pcap', 'cut'), /missing/u);
+    truncateSync(at('cut/frames.bin'), 200_001);
+    assert.match(chaos(0, 'pcap', 'cut'), /the last frames are missing/u);
+    writeFileSync(at('cut/frames.bin'), 'something else, and long enough');
+    assert.match(chaos(64, 'pcap', 'cut'), /frames\.bin is damaged/u);
+  });
+
+  it('are kept in real time, which cannot be had again', () => {
+    const place = ['--kernel', 'host', '--allow-inconclusive'];
+    chaos(0, 'run', 'two-nodes', ...place, '--frames', '--out', 'live');
+    assert.doesNotMatch(chaos(0, 'pcap', 'live'), /missing/u);
+    assertDropped('lossy', 'live');
+    rmSync(at('live/frames.bin'));
+    assert.match(chaos(64, 'pcap', 'live'), /hint: chaos run --frames/u);
   });
 });

@@ -16,11 +16,14 @@ function comments(events, frames, mtu = 1500) {
   // what entered shortly before the end may be on its way
   for (const frame of [...frames, 'in 60000 end']) {
     const [way, ms, text] = frame.split(' ');
-    const bytes = Buffer.from(text);
-    fates.see({ ...at, tNs: Number(ms) * MS, leaves: way === 'out', bytes });
+    const tNs = Number(ms) * MS;
+    if (way === 'lost') fates.lost(tNs);
+    else fates.see({ ...at, tNs, leaves: way === 'out', bytes: Buffer.from(text) });
   }
   fates.end();
-  return frames.map((_, index) => fates.commentOf(index));
+  return frames
+    .filter((frame) => !frame.startsWith('lost'))
+    .map((_, index) => fates.commentOf(index));
 }
 
 describe('what became of frames', () => {
@@ -89,6 +92,67 @@ describe('what became of frames', () => {
       undefined,
       'a duplicate made by twice',
     ]);
+  });
+
+  it('is corruption where one bit is another, beside the checksum', () => {
+    const read = { type: 'in-force', step: 'bad', readBack: 'netem corrupt 5%', ...at };
+    const events = [...span('bad', 0, 100), read, dose('bad', 'impair')];
+    const frames = ['in 1 ..bb00', 'in 2 ..bb11', 'out 2 XYbc11', 'in 3 ..dd', 'out 3 XYgg'];
+    assert.deepEqual(comments(events, frames), [
+      'dropped by bad',
+      undefined,
+      'corrupted by bad',
+      'dropped by bad',
+      undefined,
+    ]);
+  });
+
+  it('is a duplicate, although one like it was dropped before', () => {
+    const events = [...span('bad', 0, 9e3), dose('bad', 'loss'), dose('bad', 'duplicate')];
+    assert.deepEqual(comments(events, ['in 1 x', 'in 1000 x', 'out 1000 x', 'out 1000 x']), [
+      'dropped by bad',
+      undefined,
+      undefined,
+      'a duplicate made by bad',
+    ]);
+  });
+
+  it('is no loss however long they take, and no figure where all are alike', () => {
+    const events = [...span('far', 0, 9e4), dose('far', 'delay'), dose('far', 'impair')];
+    const frames = ['in 0 x', 'in 12000 x', 'out 15000 x'];
+    assert.equal(comments(events, frames)[2], 'delayed by far');
+    assert.deepEqual(comments(events, [...frames, 'out 27000 x']).slice(0, 2), [
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it('is loss up to shortly before the end, where frames were seen to be quick', () => {
+    const events = [...span('bad', 0, 9e4), dose('bad', 'delay'), dose('bad', 'loss')];
+    assert.deepEqual(
+      comments(events, ['in 58000 x', 'out 58020 x', 'in 59000 y', 'in 59990 z']).slice(2),
+      ['dropped by bad', undefined],
+    );
+  });
+
+  it('is not known of those that may have left while the capture had no room', () => {
+    const events = [...span('cut', 0, 9e3), dose('cut', 'cut')];
+    assert.deepEqual(comments(events, ['in 1 x', 'in 1000 y', 'lost 2000', 'in 3000 z']), [
+      'dropped by cut',
+      undefined,
+      'dropped by cut',
+    ]);
+  });
+
+  it('is said of each of a storm, whose frames are all alike', () => {
+    const events = [...span('bad', 0, 9e4), dose('bad', 'loss')];
+    const frames = Array.from({ length: 700_000 }, (_, i) =>
+      i % 2 === 0 ? [`in ${i / 50} x`] : [`in ${i / 50} x`, `out ${i / 50} x`],
+    ).flat();
+    const found = comments(events, frames);
+    assert.ok(
+      found.every((comment, i) => comment === (i % 3 === 0 ? 'dropped by bad' : undefined)),
+    );
   });
 
   it('is not known of what is cut up on its way', () => {

@@ -1,3 +1,4 @@
+import { firstWhere } from '../../../first-where.ts';
 import type { PageLine } from '../page-data.ts';
 
 export interface LineFilter {
@@ -33,11 +34,5 @@ function wordOf(name: string): RegExp {
 
 /** The first line at a moment or after it. */
 export function lineAt(lines: readonly PageLine[], ms: number): number {
-  let [low, high] = [0, lines.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((lines[middle]?.t ?? Infinity) < ms) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(lines, ({ t }) => t >= ms);
 }

@@ -1,4 +1,5 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
+import { firstWhere } from '../../../first-where.ts';
 import type { ShownState } from '../../../observe/shown.ts';
 import type { PageShown, PageSteps } from '../network/network-data.ts';
 import { data, readMs } from './state.ts';
@@ -105,11 +106,5 @@ export const said: ReadonlySignal<readonly Said[]> = computed(() => {
 
 /** Index of the last one up to a moment, -1 if there is none. */
 export function lastUpTo(sorted: readonly number[], ms: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? Infinity) <= ms) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return firstWhere(sorted, (each) => each > ms) - 1;
 }

@@ -1,0 +1,46 @@
+import { renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { ChaosError } from '../errors.ts';
+import { FRAMES_FILE } from '../host/frame-file.ts';
+import type { RunFile } from '../record/run-file.ts';
+import type { Caller, Progress } from './caller.ts';
+import { replayDifferences } from './compare-logs.ts';
+import { readReplay } from './read/replay.ts';
+import { FRAMES_REPLAY, lockRunDirectory, readRunFile } from './run-directory.ts';
+import { run } from './run.ts';
+
+/**
+ * Give a run the frames that it has not kept: it is made again, and where that gives the same events they are its own. Nothing
+ * else stays of the second run, so it is in no night and no trend.
+ * @returns how the second run differs, a line each; none: the frames are in the directory
+ * @throws ChaosError 'usage' for a run that cannot be made again, or that somebody writes to
+ */
+export async function replayForFrames(
+  directory: string,
+  caller: Caller,
+  follow: (run: RunFile) => Promise<Progress>,
+): Promise<readonly string[]> {
+  if (readRunFile(directory).clock === 'real') {
+    throw new ChaosError(
+      'usage',
+      `${directory} has kept no frames, and real time does not repeat`,
+      {
+        hint: 'chaos run --frames keeps them',
+      },
+    );
+  }
+  const asked = { ...readReplay(directory), keepsFrames: true };
+  using _lock = lockRunDirectory(directory);
+  const again = join(directory, FRAMES_REPLAY);
+  // of one that was killed
+  rmSync(again, { recursive: true, force: true });
+  try {
+    await run(asked, caller, again, follow);
+    const differences = await replayDifferences(directory, again);
+    if (differences.length === 0)
+      renameSync(join(again, FRAMES_FILE), join(directory, FRAMES_FILE));
+    return differences;
+  } finally {
+    rmSync(again, { recursive: true, force: true });
+  }
+}

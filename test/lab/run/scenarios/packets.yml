@@ -1,0 +1,17 @@
+name: packets
+about: Does each frame say what a fault did to it?
+lab: packets.clab.yml
+probes:
+  ping: { icmp: { from: left, to: 10.0.0.2, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }
+  tagged: { icmp: { from: left, to: 10.0.7.2, rate: 10/s, ok: { loss: '< 5%', over: 1s } } }
+  stream: { udp: { from: left, to: right, rate: 100/s } }
+ready: { within: 20s, hold: 1s, that: [ping.ok, tagged.ok] }
+timeline:
+  - { id: lossy, at: 2s, for: 2s, impair: { link: wire, loss: 30% } }
+  - { id: dead, at: 6s, for: 1s, black-hole: { link: wire } }
+  - { id: noisy, at: 8s, for: 2s, impair: { link: wire, corrupt: 20% } }
+  - { id: twice, at: 11s, for: 2s, impair: { link: wire, duplicate: 20% } }
+  - { id: far, at: 14s, for: 2s, impair: { link: wire, delay: 25ms, loss: 10% } }
+recovery: { until: ready, at-most: 5s }
+expect:
+  - { name: the black hole is seen, eventually: not ping.ok, of: dead.start, within: 1s }
