@@ -83,7 +83,7 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
   tag: { type: 'list', value: 'TAG', about: 'only scenarios with this tag' },
   'no-faults': { type: 'boolean', about: 'the same run without its faults: a control' },
   'pause-at': { type: 'string', value: 'STEP', about: 'stop before this step until Enter' },
-  frames: { type: 'boolean', about: 'keep every frame, for chaos pcap' },
+  frames: { type: 'boolean', about: 'keep every frame: chaos pcap needs no replay' },
   junit: { type: 'string', value: 'FILE', about: 'JUnit XML of all runs' },
   summary: {
     type: 'string',
