@@ -62,7 +62,7 @@ describe('the network in report.html', function () {
   it('begins with a moment that is worth a look, and says which', async () => {
     const page = await open('small.html');
     assert.match(await page.locator('.net-moment').innerText(), /^at 15 s, in the middle of cut$/);
-    assert.deepEqual(await words(page), ['dci cut, from sw-a to sw-b by cut', 'fw-a master']);
+    assert.deepEqual(await words(page), ['dci cut, from sw-a to sw-b (step cut)', 'fw-a master']);
     await page.context().close();
   });
 

@@ -16,6 +16,11 @@ export function shownFaults(
   stateOf: (as: Readonly<Record<string, ShownState>>) => number,
 ): readonly PageShown[] {
   const named = targetsNamed(events);
+  const traces = new Set(
+    events.flatMap((event) =>
+      event.type === 'edge' && event.edge === 'row' ? [`${event.step}#${String(event.fault)}`] : [],
+    ),
+  );
   const endAt = new Map(
     plan.topology.links.flatMap(({ a, b }) => [a, b].map((end) => [endpointName(end), end])),
   );
@@ -32,8 +37,11 @@ export function shownFaults(
       const kind = Object.hasOwn(faultKinds, name) ? faultKinds[name] : undefined;
       if (kind === undefined) return [];
       const about = describeEach?.[fault] ?? describe;
-      const as = stateOf({ true: faultState(kind, params, about) });
-      const places = placesOf(named.get(`${id}#${String(fault)}`) ?? target, endAt);
+      const key = `${id}#${String(fault)}`;
+      const { say, look } = faultState(kind, params, about);
+      // the figures of a trace are those of all its rows, and of no moment
+      const as = stateOf({ true: { say: traces.has(key) ? `${say} on average` : say, look } });
+      const places = placesOf(named.get(key) ?? target, endAt);
       return places.map((at) => ({ at, by: id, as, steps, about }));
     });
   });

@@ -268,9 +268,15 @@ function LinkTexts({ network, now }: NowProps) {
               { x: middle.x, y: middle.y - height / 2 - 6 },
               { x: middle.x, y: middle.y + height / 2 + 6 },
             ];
-        const place = places.find(({ x, y }) => {
+        // on another link it would be taken for that one's: rather on its own
+        const others = network.links.filter((other) => other !== link);
+        const place = [...places, middle].find(({ x, y }) => {
           const box = boxAround(x, y, width, height);
-          return inside(box, network) && !taken.some((other) => overlaps(box, other));
+          return (
+            inside(box, network) &&
+            !taken.some((other) => overlaps(box, other)) &&
+            !others.some((other) => crosses(other, box, network))
+          );
         });
         if (place === undefined) return null;
         taken.push(boxAround(place.x, place.y, width, height));
@@ -310,6 +316,16 @@ function boxAround(x: number, y: number, width: number, height: number): Box {
 
 function overlaps(a: Box, b: Box): boolean {
   return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+}
+
+function crosses(link: PageLink, box: Box, network: PageNetwork): boolean {
+  const [a, b] = endsOf(link, network);
+  const steps = Math.ceil(Math.hypot(b.x - a.x, b.y - a.y) / (LINE_PX / 2));
+  for (let step = 1; step < steps; step += 1) {
+    const { x, y } = pointOn(a, b, link.bend ?? 0, step / steps);
+    if (overlaps(box, boxAround(x, y, 0, 0))) return true;
+  }
+  return false;
 }
 
 function inside({ left, right, top, bottom }: Box, { width, height }: PageNetwork): boolean {

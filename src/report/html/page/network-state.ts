@@ -24,10 +24,11 @@ const CHANGING: ShownState = { say: 'changes fast', look: 'wait' };
 
 const tracks: ReadonlySignal<readonly Track[]> = computed(() => {
   const { network, lanes } = data;
-  const laneSteps = new Map(lanes.map(({ name, steps }) => [name, steps]));
+  // steps are unpacked when they are read: only those of lanes that the picture shows
+  const laneOf = new Map(lanes.map((lane) => [lane.name, lane]));
   return network.shown.map((shown) => {
     const meaning = network.states[shown.as] ?? {};
-    return trackOf(shown, shown.steps ?? laneSteps.get(shown.by) ?? [], meaning);
+    return trackOf(shown, shown.steps ?? laneOf.get(shown.by)?.steps ?? [], meaning);
   });
 });
 

@@ -14,7 +14,7 @@ export function NetworkWords() {
       {shown.map(({ look, who, say, about }) => (
         <li key={`${who} ${say}`} class={`look-${look}`}>
           <b>{who}</b> {say}
-          {about !== '' && <span class="dim"> {about}</span>}
+          {about !== '' && <span class="dim"> ({about})</span>}
         </li>
       ))}
       {lines.length > shown.length && <li class="dim">and {lines.length - shown.length} more</li>}
@@ -45,7 +45,7 @@ function linesOf(all: readonly Said[]): readonly Line[] {
 
 function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Line | undefined {
   const { at } = shown;
-  const by = shown.about === undefined ? '' : `by ${shown.by}`;
+  const by = shown.about === undefined ? '' : `step ${shown.by}`;
   switch (at.type) {
     case 'node':
       return {
@@ -86,7 +86,7 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
         look,
         who: at.from,
         say: `${say}${at.to === undefined ? '' : ` by ${at.to}`}`,
-        about: shown.by.replace(/[.[].*$/u, ''),
+        about: `probe ${shown.by.replace(/[.[].*$/u, '')}`,
       };
     default:
       return at satisfies never;

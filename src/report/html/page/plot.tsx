@@ -18,6 +18,7 @@ export function Plot({ plot, width }: PlotProps) {
   const x = scaleOf(span, width);
   const { top: most, highest } = topOf(plot);
   const y = (value: number): number => BOTTOM - (Math.min(value, most) / most) * (BOTTOM - TOP);
+  const marks = [0, most / 2, most];
   return (
     <div class="tl-row plot" data-thing={`plot ${plot.name}`}>
       <div class="tl-label">
@@ -25,33 +26,49 @@ export function Plot({ plot, width }: PlotProps) {
           {plot.name} <span class="unit">{plot.unit}</span>
         </span>
         {plot.series.map((series, i) => (
-          <Legend key={series.name} series={series} index={i} />
+          <Legend key={series.name} series={series} index={i} isNamed={series.name !== plot.name} />
         ))}
       </div>
       <svg width={width} height={PLOT_PX} role="img" aria-label={`${plot.name}, ${plot.summary}`}>
-        {[0, most / 2, most].map((value) => (
-          <g key={value} class="grid">
-            <line x1="0" x2={width} y1={y(value)} y2={y(value)} />
-            <text x={width - 4} y={y(value) + (value === 0 ? -3 : 11)} text-anchor="end">
-              {trimmed(value, decimalsOf(most))} {plot.unit}
-              {value === most &&
-                highest !== null &&
-                ` (up to ${trimmed(highest, highest < 10 ? 1 : 0)} ${plot.unit})`}
-            </text>
-          </g>
-        ))}
+        <g class="grid">
+          {marks.map((value) => (
+            <line key={value} x1="0" x2={width} y1={y(value)} y2={y(value)} />
+          ))}
+        </g>
         {plot.series.map((series, i) => (
           <g key={series.name} class={`series series-${String(i % 4)}`}>
             <path class="band" d={band(series, x, y, width)} />
             <path class="line" d={line(series, x, y, width)} />
           </g>
         ))}
+        <g class="grid">
+          {marks.map((value) => (
+            <text
+              key={value}
+              x={width - 4}
+              y={y(value) + (value === 0 ? -3 : 11)}
+              text-anchor="end"
+            >
+              {trimmed(value, decimalsOf(most))} {plot.unit}
+              {value === most &&
+                highest !== null &&
+                ` (up to ${trimmed(highest, highest < 10 ? 1 : 0)} ${plot.unit})`}
+            </text>
+          ))}
+        </g>
       </svg>
     </div>
   );
 }
 
-function Legend({ series, index }: { readonly series: PageSeries; readonly index: number }) {
+interface LegendProps {
+  readonly series: PageSeries;
+  readonly index: number;
+  /** the plot of one signal has its name already */
+  readonly isNamed: boolean;
+}
+
+function Legend({ series, index, isNamed }: LegendProps) {
   const at = readMs.value;
   const value = at === null ? undefined : valueAt(series, at);
   return (
@@ -59,7 +76,7 @@ function Legend({ series, index }: { readonly series: PageSeries; readonly index
       <svg width="16" height="8" aria-hidden="true">
         <path class="line" d="M0 4H16" />
       </svg>
-      {series.name}
+      {isNamed && series.name}
       {value !== undefined && (
         <span class="lane-value">{value === null ? 'not known' : trimmed(value, 2)}</span>
       )}

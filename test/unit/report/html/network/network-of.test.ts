@@ -52,6 +52,19 @@ describe('the network at a moment', () => {
     assert.deepEqual([...new Set(found.shown.map(({ sole }) => sole))], [undefined, 'gw']);
   });
 
+  it('does not give the figures of a whole trace for those of a moment', () => {
+    const impair = fault('impair', { impairment: { delayNs: 70e6 }, match: {} }, { directions });
+    const row = { type: 'edge', step: 'drive', edge: 'row', row: 2, fault: 0 };
+    const t = 11 * S;
+    const found = network({
+      steps: { drive: [10, 20], steady: [30, 40] },
+      more: [{ ...row, t, scheduled: t, from: t, to: t }],
+      plan: { steps: [step('drive', impair), step('steady', impair)] },
+    });
+    assert.deepEqual(saidAt(found, 15), ['dci a>b: delay 70 ms on average']);
+    assert.deepEqual(saidAt(found, 35), ['dci a>b: delay 70 ms']);
+  });
+
   it('has targets that only the run has named, and parameters of other versions', () => {
     const steps = [step('stop', fault('node-stop', {}, {})), step('old', fault('impair', {}, { directions }))]; // prettier-ignore
     const target = { type: 'target', step: 'stop', fault: 0, by: 'node: now gw.master', names: ['fw-b'], directions: [], endpoints: [], nodes: ['fw-b'] } as const; // prettier-ignore
