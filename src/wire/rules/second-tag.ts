@@ -1,12 +1,18 @@
 import { isArp, type FlowClass, type FrameClass, type ProtocolClass } from '../../want/want.ts';
 
 /**
- * Frames with two VLAN tags (802.1ad, or 802.1Q twice). The kernel takes one tag out and then knows no more of them than
- * that a tag comes next, so nothing in nft(8) that has a name finds their headers: they are matched by where fields are.
+ * Frames with two VLAN tags (802.1ad, or 802.1Q twice). The kernel takes one tag out, and what the names of nft(8) find behind
+ * the other depends on it: nothing in Linux 6.18; in 7.3 IP, but only after some rule has asked for a protocol, and ARP
+ * in the wrong place. So these frames are known by their bytes, and matched by where fields are.
+ *
+ * The types of both tags: of the first the bits that 0x8100 and 0x88a8 share, so that one comparison says it either way.
  */
-const TAGGED = 'meta protocol 8021q';
+const TAG_TYPES = `${field(12, 6)} & 0xf6570000ffff`;
+export const TWO_TAGS: string = `${TAG_TYPES} == 0x800000008100`;
+export const FEWER_TAGS: string = `${TAG_TYPES} != 0x800000008100`;
 
 const BRIDGES = 'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 }';
+const PVST = 'ether daddr 01:00:0c:cc:cc:cd';
 
 /** Bytes from the first of the Ethernet header, both tags counted. */
 const ETHER_TYPE_AT = 20;
@@ -113,7 +119,8 @@ const FLOW_PROTOCOLS = { tcp: INNER.tcp, udp: INNER.udp, icmp: INNER.icmp } as c
 export function behindSecondTag({ protocol, flow, opens }: FrameClass): readonly string[] {
   if (isArp(protocol)) return behindArp(protocol, flow);
   // in place of a type they have a length
-  if (protocol === 'bpdu') return [`${TAGGED} ${BRIDGES} ${field(ETHER_TYPE_AT, 2)} < 0x0600`];
+  if (protocol === 'bpdu')
+    return [`${TWO_TAGS} ${BRIDGES} ${field(ETHER_TYPE_AT, 2)} < 0x0600`, `${TWO_TAGS} ${PVST}`];
   const inner = protocol === undefined ? null : INNER[protocol];
   if (inner === null && flow === undefined && opens === undefined) return [];
   const ofFlow = flow?.ipProtocol === undefined ? null : FLOW_PROTOCOLS[flow.ipProtocol];
@@ -122,7 +129,7 @@ export function behindSecondTag({ protocol, flow, opens }: FrameClass): readonly
     if (protocol === 'ipv4' && family !== IPV4) return [];
     if (protocol === 'ipv6' && family !== IPV6) return [];
     if (addresses.some((each) => each.includes(':') !== (family === IPV6))) return [];
-    const isType = `${TAGGED} ${field(ETHER_TYPE_AT, 2)} ${family.etherType}`;
+    const isType = `${TWO_TAGS} ${field(ETHER_TYPE_AT, 2)} ${family.etherType}`;
     return (inner ?? [{}]).flatMap((own) =>
       (ofFlow ?? [{}]).map((other) =>
         [
@@ -170,7 +177,7 @@ function behindArp(protocol: ProtocolClass | undefined, flow: FlowClass = {}): r
   const { source, destination } = flow;
   return [
     [
-      `${TAGGED} ${field(ETHER_TYPE_AT, 2)} ${ARP.etherType}`,
+      `${TWO_TAGS} ${field(ETHER_TYPE_AT, 2)} ${ARP.etherType}`,
       ...(operation === undefined
         ? []
         : [`${field(NETWORK_AT + ARP.operationAt, 2)} ${operation}`]),

@@ -1,6 +1,6 @@
 import { isArp } from '../../want/want.ts';
 import type { FlowClass, FrameClass, ProtocolClass } from '../../want/want.ts';
-import { behindSecondTag } from './second-tag.ts';
+import { behindSecondTag, FEWER_TAGS, TWO_TAGS } from './second-tag.ts';
 
 /** Classes by nothing but the Ethernet address, whatever tags there are. */
 const BY_DESTINATION: readonly (ProtocolClass | undefined)[] = ['broadcast', 'multicast'];
@@ -96,14 +96,17 @@ export function selectFrames(
   const opens = match.opens === true ? [OPENS] : [];
   const behind = behindSecondTag(match);
   // what matches frames with two tags by itself counts the second one as a part of the packet
-  const isSized = behind.length === 0 && match.largerThanBytes !== undefined;
+  const isByEthernet =
+    (match.protocol === undefined || BY_DESTINATION.includes(match.protocol)) &&
+    flow.length + opens.length + behind.length === 0;
+  const isSized = isByEthernet && match.largerThanBytes !== undefined;
   return [
     ...protocols.map((protocol) => [
-      ...[protocol, ...from, ...flow, ...opens, ...(isSized ? ['meta protocol != 8021q'] : [])],
+      ...[protocol, ...from, ...flow, ...opens, ...(isByEthernet && !isSized ? [] : [FEWER_TAGS])],
       ...sizeWith(0),
     ]),
     ...(isSized ? protocols : []).map((protocol) => [
-      ...[protocol, ...from, ...opens, 'meta protocol 8021q', ...sizeWith(TAG_BYTES)],
+      ...[protocol, ...from, TWO_TAGS, ...sizeWith(TAG_BYTES)],
     ]),
     ...behind.map((tagged) => [
       ...(BY_DESTINATION.includes(match.protocol) ? protocols : []),

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/second-tag.ts';
 import fc from 'fast-check';
 import { compose } from '../../../../src/want/compose.ts';
 import { baseRuleset, chainText, hookRules } from '../../../../src/wire/rules/nft-text.ts';
@@ -29,7 +30,12 @@ function rulesOf(wants: readonly WireWant[]): ReadonlyMap<string, readonly strin
   const hooks = [...states(wants).values()].flatMap((state) => hookRules(state, deviceOf));
   return new Map(
     // those behind two VLAN tags say the same again
-    hooks.map(({ hook, rules }) => [hook, rules.filter((rule) => !rule.includes(' 8021q'))]),
+    hooks.map(({ hook, rules }) => [
+      hook,
+      rules
+        .filter((rule) => !rule.includes(TWO_TAGS))
+        .map((rule) => rule.replace(` ${FEWER_TAGS}`, '')),
+    ]),
   );
 }
 
@@ -67,11 +73,11 @@ describe('rules of faults', () => {
       return [...states([hole]).values()]
         .flatMap((state) => hookRules(state, deviceOf))
         .flatMap(({ rules }) => rules)
-        .filter((rule) => rule.includes('!= 8021q'));
+        .filter((rule) => rule.includes(FEWER_TAGS));
     };
     assert.deepEqual(rulesFor(1460), [
-      'meta protocol != 8021q meta length > 1095 counter name "n_w1a_hole"',
-      'meta protocol != 8021q meta length > 1460 counter name "s_w1a_hole" counter name "h_w1a_hole" drop',
+      `${FEWER_TAGS} meta length > 1095 counter name "n_w1a_hole"`,
+      `${FEWER_TAGS} meta length > 1460 counter name "s_w1a_hole" counter name "h_w1a_hole" drop`,
     ]);
     assert.match(rulesFor(8000)[0] ?? '', /length > 1279 /);
   });

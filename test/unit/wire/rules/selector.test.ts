@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/second-tag.ts';
 import { selectFrames } from '../../../../src/wire/rules/selector.ts';
 
 /** Those that find frames with one VLAN tag at most. */
-const plain = (match) => selectFrames(match).filter((text) => !text.includes('8021q'));
+const plain = (match) =>
+  selectFrames(match)
+    .filter((text) => !text.includes(TWO_TAGS))
+    .map((text) => text.replace(` ${FEWER_TAGS}`, ''));
 
 describe('classes of frames as nft matches', () => {
   it('every frame is the empty match', () => {
@@ -48,17 +52,17 @@ describe('classes of frames as nft matches', () => {
   });
 
   it('behind two VLAN tags are known by where their fields are', () => {
-    const behind = (match) => selectFrames(match).filter((text) => text.includes('8021q'));
+    const behind = (match) => selectFrames(match).filter((text) => text.includes(TWO_TAGS));
     assert.deepEqual(behind({}), []);
     assert.deepEqual(behind({ protocol: 'ipv4', flow: { source: '10.1.0.0/16' } }), [
-      'meta protocol 8021q @ll,160,16 0x0800 @ll,272,32 & 0xffff0000 == 0xa010000',
+      `${TWO_TAGS} @ll,160,16 0x0800 @ll,272,32 & 0xffff0000 == 0xa010000`,
     ]);
     assert.deepEqual(behind({ flow: { destination: 'fd00::ffff:1.2.3.4' } }), [
-      `meta protocol 8021q @ll,160,16 0x86dd @ll,368,128 & 0x${'f'.repeat(32)} == 0xfd00000000000000${'0000ffff01020304'}`,
+      `${TWO_TAGS} @ll,160,16 0x86dd @ll,368,128 & 0x${'f'.repeat(32)} == 0xfd00000000000000${'0000ffff01020304'}`,
     ]);
-    assert.deepEqual(behind({ largerThanBytes: 1400 }), [
-      'meta protocol != 8021q meta length > 1400',
-      'meta protocol 8021q meta length > 1404',
+    assert.deepEqual(selectFrames({ largerThanBytes: 1400 }), [
+      `${FEWER_TAGS} meta length > 1400`,
+      `${TWO_TAGS} meta length > 1404`,
     ]);
   });
 });

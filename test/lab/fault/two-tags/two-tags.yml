@@ -1,0 +1,16 @@
+name: two-tags
+about: Are frames behind two VLAN tags in their class, once, and in no other?
+lab: two-tags.clab.yml
+probes:
+  ping: { icmp: { from: left, to: 10.0.0.2, rate: 100/s } }
+  stream: { udp: { from: left, to: right, rate: 50/s, size: 85B } }
+ready: { within: 20s, hold: 1s, that: [ping.ok, stream.ok] }
+timeline:
+  - { id: icmp, at: 1s, for: 1s, drop: { link: wire, protocol: icmp } }
+  - { id: udp, at: 3s, for: 1s, drop: { link: wire, protocol: udp } }
+  - { id: ipv4, at: 5s, for: 1s, impair: { link: wire, match: { protocol: ipv4 }, loss: 50% } }
+  # a ping has 84 bytes, and the tag is no part of it
+  - { id: large, at: 7s, for: 1s, drop: { link: wire, larger-than: 84B } }
+recovery: { until: ready, at-most: 10s }
+expect:
+  - { name: the ping is lost, eventually: not ping.ok, of: icmp.start, within: 1s }
