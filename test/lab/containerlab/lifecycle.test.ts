@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { chaosRun, onlyReport } from '../run/chaos-run.ts';
 import { guestDockerHere } from './guest-docker-here.ts';
 import { inGuest } from './in-guest.ts';
+import { assertHeld } from '../run/held.ts';
 
 interface LinkSeen {
   readonly ifname: string;
@@ -142,12 +143,12 @@ describe('the life of a node', function () {
   it('without power, with a full disk, standing still: a whole run has the same verdict under both', async () => {
     const scenario = 'test/lab/containerlab/power.yml';
     const embedded = ['--kernel', 'embedded', '--seed', '1'];
-    const run = async (...where: string[]): Promise<ReturnType<typeof onlyReport>> =>
-      onlyReport(await chaosRun(scenario, ...embedded, ...where));
-    const namespaces = await run('--clock', 'warp');
-    const containers = await run('--driver', 'containerlab');
-    for (const { verdict, checks } of [namespaces, containers]) {
-      assert.equal(verdict.outcome, 'pass', `${verdict.reason}\n${JSON.stringify(checks)}`);
+    for (const where of [
+      ['--clock', 'warp'],
+      ['--driver', 'containerlab'],
+    ]) {
+      const run = await chaosRun(scenario, ...embedded, ...where);
+      assertHeld(onlyReport(run), run);
     }
   });
 });

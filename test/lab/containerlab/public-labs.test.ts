@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
 import { guestDockerHere } from './guest-docker-here.ts';
 import { inGuest } from './in-guest.ts';
+import { assertHeld } from '../run/held.ts';
 
 const LABS = 'test/lab/clab/labs';
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded', '--seed', '1'];
@@ -92,8 +93,8 @@ describe("other people's labs as containers", function () {
 
   it('slow-gateway', async () => {
     const run = await chaosRun(`${LABS}/slow-gateway/slow-gateway.chaos.yml`, ...CONTAINERS);
-    assert.equal(run.code, 0, run.output);
     const report = onlyReport(run);
+    assertHeld(report, run);
     // 150 ms by the lab's own netem, and 40 ms more each way by the fault: nothing comes earlier
     assert.ok(measure(report, 'own') >= 150);
     assert.ok(measure(report, 'both') >= 230);
@@ -101,6 +102,6 @@ describe("other people's labs as containers", function () {
 
   it('shell-router', async () => {
     const run = await chaosRun(`${LABS}/shell-router/shell-router.chaos.yml`, ...CONTAINERS);
-    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+    assertHeld(onlyReport(run), run);
   });
 });

@@ -1,6 +1,6 @@
-import assert from 'node:assert/strict';
 import { chaosRun, onlyReport } from '../run/chaos-run.ts';
 import { guestDockerHere } from './guest-docker-here.ts';
+import { assertHeld } from '../run/held.ts';
 
 /** Real containerlab, real dockerd, in the embedded kernel. */
 it('--driver containerlab runs the smallest lab, twice at once', async function () {
@@ -9,7 +9,6 @@ it('--driver containerlab runs the smallest lab, twice at once', async function 
   const containers = ['--driver', 'containerlab', '--kernel', 'embedded', '--seed', '1'];
   const run = (): ReturnType<typeof chaosRun> => chaosRun('scenarios/two-nodes.yml', ...containers);
   for (const done of await Promise.all([run(), run()])) {
-    assert.equal(onlyReport(done).verdict.outcome, 'pass', done.output);
-    assert.equal(done.code, 0, done.output);
+    assertHeld(onlyReport(done), done);
   }
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { machineForSuite, type MachineWithDocker } from './machine-with-docker.ts';
+import { assertHeld } from '../run/held.ts';
 
 const SCENARIO = 'scenarios/two-nodes.yml';
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'host'];
 
 interface Report {
-  readonly verdict: { readonly outcome: string };
   readonly checks: readonly { readonly name: string; readonly outcome: string }[];
 }
 
@@ -30,9 +30,9 @@ describe('where the Docker of a lab runs', function () {
       const directory = `/tmp/${name}`;
       const words = ['run', SCENARIO, '--seed', '1', '--out', directory];
       const run = await machine().chaos(...words, ...argv);
-      assert.equal(run.code, 0, run.output);
-      const { verdict, checks } = await reportOf(directory);
-      outcomes[name] = [verdict.outcome, checks.map((each) => [each.name, each.outcome])];
+      const report = await reportOf(directory);
+      assertHeld(report, run);
+      outcomes[name] = report.checks.map((each) => [each.name, each.outcome]);
       const { docker } = JSON.parse(await machine().read(`${directory}/run.json`)) as {
         readonly docker: { readonly place: string; readonly why: string } | null;
       };
@@ -58,14 +58,14 @@ describe('where the Docker of a lab runs', function () {
         return (await machine().look())['containers'] as readonly string[];
       }),
     );
+    // before anything is asserted: a run that goes on would fail the next test too
+    const ended = await Promise.all([one.ended, other.ended]);
     const names = new Set(seen.flat());
     assert.equal(names.size, 4);
     for (const name of names)
       assert.match(name, /^\/clab-chaos-two-nodes-[0-9a-f]{8}-(left|right)$/);
-    for (const running of [one, other]) {
-      const { code, output } = await running.ended;
-      assert.equal(code, 0, output);
-    }
+    assertHeld(await reportOf('/tmp/one'), ended[0]);
+    assertHeld(await reportOf('/tmp/other'), ended[1]);
     await machine().run('rm', '-r', '/tmp/one', '/tmp/other');
     assert.deepEqual(await machine().look(), before);
   });

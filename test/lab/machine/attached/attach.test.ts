@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { machineForSuite, type Ended } from '../machine-with-docker.ts';
+import { assertHeld } from '../../run/held.ts';
 
 const HERE = '/opt/chaos/test/lab/machine/attached';
 const NODES = ['r1', 'r2', 'r3'] as const;
@@ -110,11 +111,8 @@ describe('a lab that runs already', function () {
     const around = await machine().look();
     const done = await machine().chaos('run', `${HERE}/faults.yml`, '--out', '/root/faults');
     const report = await reportOf('/root/faults');
-    assert.equal(report.verdict.outcome, 'pass', `${done.output}\n${JSON.stringify(report.clean)}`);
-    sayCode(done, 0);
+    assertHeld(report, done);
     assert.equal(report.run.driver, 'attach');
-    assert.deepEqual(report.clean, { outcome: 'clean', left: [] });
-    assert.equal(report.dose.outcome, 'delivered', JSON.stringify(report.dose));
     assert.ok(report.notes.some((note) => note.startsWith('Lab ring runs already')));
     const doses = report.faults.flatMap((fault) =>
       fault.doses.map((dose) => ({ step: fault.step, ...dose })),
