@@ -13,7 +13,7 @@ import { run } from './run.ts';
  * Give a run the frames that it has not kept: it is made again, and where that gives the same events they are its own. Nothing
  * else stays of the second run, so it is in no night and no trend.
  * @returns how the second run differs, a line each; none: the frames are in the directory
- * @throws ChaosError 'usage' for a run that cannot be made again, or that somebody writes to
+ * @throws ChaosError 'usage' for a run that cannot be made again, or that somebody writes to; 'cannot-run-here'
  */
 export async function replayForFrames(
   directory: string,
@@ -35,10 +35,15 @@ export async function replayForFrames(
   // of one that was killed
   rmSync(again, { recursive: true, force: true });
   try {
-    await run(asked, caller, again, follow);
+    const { result } = await run(asked, caller, again, follow);
     const differences = await replayDifferences(directory, again);
     if (differences.length === 0)
       renameSync(join(again, FRAMES_FILE), join(directory, FRAMES_FILE));
+    else if (result.endReason === 'lab-failed' || result.host.outcome === 'spoiled') {
+      // a full disk, say: that says nothing of whether the run repeats
+      caller.interrupts.signal.throwIfAborted();
+      throw new ChaosError('cannot-run-here', `${directory} was not made again: ${result.reason}`);
+    }
     return differences;
   } finally {
     rmSync(again, { recursive: true, force: true });

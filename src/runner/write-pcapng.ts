@@ -176,12 +176,14 @@ class PieceWriter {
     for (let at = 0; at < piece.length;) at += this.#write(piece, at);
   }
 
-  /** A pipe whose reader is slow has no room now and then. */
+  /** A pipe whose reader is slow has no room now and then; one who has left (`tshark -c 10`) wants no more. */
   #write(piece: Buffer, at: number): number {
     try {
       return writeSync(this.#file, piece, at);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === 'EPIPE') return piece.length - at;
+      if (code !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
       return 0;
     }

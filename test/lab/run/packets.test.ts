@@ -134,6 +134,39 @@ describe('frames for Wireshark', function () {
     assert.match(chaos(64, 'pcap', 'cut'), /frames\.bin is damaged/u);
   });
 
+  /** `script` has the command as "$@". */
+  function inShell(script, ...before) {
+    const [program, ...argv] = [
+      ...before,
+      'bash',
+      '-o',
+      'pipefail',
+      '-c',
+      script,
+      'bash',
+      process.execPath,
+      resolve('dist/cli/main.js'),
+    ];
+    return spawnSync(program, argv, { cwd: directory, encoding: 'utf8' });
+  }
+
+  it('go to a reader who leaves early', () => {
+    const { status, stdout, stderr } = inShell('"$@" pcap run -o - | head -c 4');
+    assert.deepEqual([status, stdout], [0, '\n\r\r\n'], stderr);
+  });
+
+  it('say that the disk is full, and not that the run is another', function () {
+    if (process.getuid() !== 0) this.skip();
+    const small = 'mkdir small && mount -t tmpfs -o size=1500k tmpfs small && cp -r plain small';
+    const { status, stderr } = inShell(
+      `${small} && "$@" pcap small/plain --quiet`,
+      'unshare',
+      '--mount',
+    );
+    assert.equal(status, 69, stderr);
+    assert.match(stderr, /was not made again: .*no space left/u);
+  });
+
   it('are kept in real time, which cannot be had again', () => {
     const place = ['--kernel', 'host', '--allow-inconclusive'];
     chaos(0, 'run', 'two-nodes', ...place, '--frames', '--out', 'live');
