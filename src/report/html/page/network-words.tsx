@@ -86,7 +86,7 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
         look,
         who: at.from,
         say: `${say}${at.to === undefined ? '' : ` by ${at.to}`}`,
-        about: `probe ${shown.by.replace(/[.[].*$/u, '')}`,
+        about: shown.by.replace(/[.[].*$/u, ''),
       };
     default:
       return at satisfies never;
