@@ -1,3 +1,4 @@
+import { firstWhere } from '../first-where.ts';
 import type { RunEvent, SignalDeclared } from '../record/events.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import { listText } from './words.ts';
@@ -96,14 +97,7 @@ export function unknownText(
 
 /** Index of the last step at or before a moment, -1 if there is none. */
 export function lastStepAt(fromNs: readonly number[], atNs: number): number {
-  let low = 0;
-  let high = fromNs.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((fromNs[middle] ?? Infinity) <= atNs) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return firstWhere(fromNs, (stepNs) => stepNs > atNs) - 1;
 }
 
 function growing(histories: Map<string, Growing>, name: string): Growing {

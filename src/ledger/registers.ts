@@ -1,3 +1,4 @@
+import { firstWhere } from '../first-where.ts';
 import type { LedgerLog, RequestEvent } from './ledger-log.ts';
 import { precedes, type RegisterOperation } from './register-operation.ts';
 import { smallestProof } from './smallest-proof.ts';
@@ -78,13 +79,7 @@ class LatestBegin {
 
   before(atNs: number): RegisterOperation | undefined {
     this.#newest ??= this.#prepare();
-    let [low, high] = [0, this.#writes.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#writes[middle]!.completedNs < atNs) low = middle + 1;
-      else high = middle;
-    }
-    return this.#newest[low - 1];
+    return this.#newest[firstWhere(this.#writes, ({ completedNs }) => completedNs >= atNs) - 1];
   }
 
   #prepare(): readonly RegisterOperation[] {

@@ -68,8 +68,8 @@ export const command: Command = defineCommand({
     const asked = askedOf(args, kept);
     const path = args.o ?? join(directory, 'frames.pcapng');
     if (path !== '-') checkWritable('-o', path, 'frames.pcapng');
-    if (exists(join(directory, FRAMES_FILE))) return write(directory, asked, path, io);
-    return await writeOfReplay(args, asked, path, io);
+    const code = exists(join(directory, FRAMES_FILE)) ? EXIT.pass : await replay(args, io);
+    return code === EXIT.pass ? write(directory, asked, path, io) : code;
   },
 });
 
@@ -151,30 +151,22 @@ function write(directory: string, asked: PcapAsked, path: string, io: Io): numbe
 }
 
 /** The run has kept none: it is run again, and only if that is the same run these are its frames. */
-async function writeOfReplay(
-  { run: directory, quiet }: Args,
-  asked: PcapAsked,
-  path: string,
-  io: Io,
-): Promise<number> {
-  {
-    // Ctrl-C is the run's as long as that goes on, and no longer
-    using signals = new ProcessSignals();
-    const differences = await replayForFrames(directory, callerOf(io, signals), (prepared) => {
-      if (!quiet) io.err(`${directory} is run again for its frames\n`);
-      // standard output may be the file itself
-      return startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });
-    });
-    if (signals.exitCode !== undefined) return signals.exitCode;
-    if (differences.length > 0) {
-      io.err(`${differences.join('\n')}\n`);
-      io.err(`no file was written: these are not the frames of ${directory}\n`);
-      io.err(
-        `  hint: chaos replay ${directory} makes a run of this build, whose frames can be had\n`,
-      );
-      return EXIT.fail;
-    }
+async function replay({ run: directory, o: path, quiet }: Args, io: Io): Promise<number> {
+  using signals = new ProcessSignals();
+  const differences = await replayForFrames(directory, callerOf(io, signals), (prepared) => {
+    if (!quiet) io.err(`${directory} is run again for its frames\n`);
+    // standard output may be the file itself
+    return startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });
+  });
+  if (signals.exitCode !== undefined) return signals.exitCode;
+  if (differences.length > 0) {
+    io.err(`${differences.join('\n')}\n`);
+    io.err(`no file was written: these are not the frames of ${directory}\n`);
+    io.err(
+      `  hint: chaos replay ${directory} makes a run of this build, whose frames can be had\n`,
+    );
+    return EXIT.fail;
   }
   if (!quiet) io.err('same bytes: these are its frames\n');
-  return write(directory, asked, path, io);
+  return EXIT.pass;
 }

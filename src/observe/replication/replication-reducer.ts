@@ -1,3 +1,4 @@
+import { firstWhere } from '../../first-where.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { Databases } from './databases.ts';
 import { Histories, sharedUntil } from './histories.ts';
@@ -210,13 +211,7 @@ function isSameWriter(a: Server | undefined, b: Server | undefined): boolean {
 
 /** The place of the first one beyond a position; positions only grow. */
 function firstAfter(reached: readonly Reached[], position: number): number {
-  let [low, high] = [0, reached.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (reached[middle]!.position <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(reached, (each) => each.position > position);
 }
 
 /** Of two histories the one that has left the other is the later one. */

@@ -1,3 +1,4 @@
+import { firstWhere } from '../../first-where.ts';
 import { TABLE_SCALE, type JitterPart } from '../../want/delay-table.ts';
 import type { Netem } from '../../want/direction-state.ts';
 import { jitterTable } from '../queue/netem-options.ts';
@@ -55,12 +56,7 @@ export function heldDelay(netem: Pick<Netem, 'delayNs' | 'jitters'>, heldNs: num
   const n = table.length;
   // a frame's own delay is longer by a + b t, where it is longer: from one place of the table (quantiles) to its end
   const [a, b] = [delayNs - heldNs, jitterNs / TABLE_SCALE];
-  let [first, end] = [0, n];
-  while (first < end) {
-    const middle = (first + end) >>> 1;
-    if (a + b * (table[middle] ?? 0) > 0) end = middle;
-    else first = middle + 1;
-  }
+  const first = firstWhere(table, (quantile) => a + b * quantile > 0);
   const free = n - first;
   const { ofValues, ofSquares } = sumsOf(table);
   const [values, squares] = [ofValues[first] ?? 0, ofSquares[first] ?? 0];

@@ -11,8 +11,9 @@ const TAG_TYPES = `${field(12, 6)} & 0xf6570000ffff`;
 export const TWO_TAGS: string = `${TAG_TYPES} == 0x800000008100`;
 export const FEWER_TAGS: string = `${TAG_TYPES} != 0x800000008100`;
 
-const BRIDGES = 'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 }';
-const PVST = 'ether daddr 01:00:0c:cc:cc:cd';
+/** Where BPDUs are sent to, whatever tags they have. */
+export const BRIDGES = 'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 }';
+export const PVST = 'ether daddr 01:00:0c:cc:cc:cd';
 
 /** Bytes from the first of the Ethernet header, both tags counted. */
 const ETHER_TYPE_AT = 20;

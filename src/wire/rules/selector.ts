@@ -1,6 +1,6 @@
 import { isArp } from '../../want/want.ts';
 import type { FlowClass, FrameClass, ProtocolClass } from '../../want/want.ts';
-import { behindSecondTag, FEWER_TAGS, TWO_TAGS } from './second-tag.ts';
+import { behindSecondTag, BRIDGES, FEWER_TAGS, PVST, TWO_TAGS } from './second-tag.ts';
 
 /** Classes by nothing but the Ethernet address, whatever tags there are. */
 const BY_DESTINATION: readonly (ProtocolClass | undefined)[] = ['broadcast', 'multicast'];
@@ -24,10 +24,7 @@ const BFD = '{ 3784, 3785, 4784, 6784, 7784 }';
  */
 const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
   // customer and provider bridges (802.1Q table 8-1), without what else is sent there by Ethernet type (LLDP); PVST+
-  bpdu: [
-    'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 } meta protocol < 0x0600',
-    'ether daddr 01:00:0c:cc:cc:cd',
-  ],
+  bpdu: [`${BRIDGES} meta protocol < 0x0600`, PVST],
   // RFC 9568; keepalived with auth_type AH puts it behind an authentication header (RFC 4302)
   vrrp: ['meta l4proto 112', 'meta l4proto 51 @th,0,8 112'],
   ospf: ['meta l4proto 89'],

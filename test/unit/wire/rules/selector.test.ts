@@ -61,8 +61,8 @@ describe('classes of frames as nft matches', () => {
       `${TWO_TAGS} @ll,160,16 0x86dd @ll,368,128 & 0x${'f'.repeat(32)} == 0xfd00000000000000${'0000ffff01020304'}`,
     ]);
     assert.deepEqual(selectFrames({ largerThanBytes: 1400 }), [
-      `${FEWER_TAGS} meta length > 1400`,
-      `${TWO_TAGS} meta length > 1404`,
+      '@ll,96,48 & 0xf6570000ffff != 0x800000008100 meta length > 1400',
+      '@ll,96,48 & 0xf6570000ffff == 0x800000008100 meta length > 1404',
     ]);
   });
 });
