@@ -15,6 +15,7 @@ import { ATTRIBUTES_FILE } from './layer-files.ts';
 import { configOf, type OciConfig } from './oci-config.ts';
 import { architecture } from './package-lock.ts';
 import type { Place, Say } from './place.ts';
+import { textOf } from './why-failed.ts';
 
 export interface PullOrder {
   readonly act: 'pull';
@@ -70,9 +71,7 @@ export async function pull(place: Place, { images }: PullOrder, say: Say): Promi
       );
     }
     say(`${image.name}: unpacking`);
-    await execa('umoci', ['unpack', '--image', `${at('oci')}:${TAG}`, at('bundle')], {
-      stdin: 'ignore',
-    });
+    await unpack(at('oci'), at('bundle'));
     const root = join(at('bundle'), 'rootfs');
     for (const name of MOUNTED) mkdirSync(join(root, name), { recursive: true });
     // whoever makes an image of one of our layers brings it; these files are what they are here
@@ -84,6 +83,18 @@ export async function pull(place: Place, { images }: PullOrder, say: Say): Promi
       config: configOf(config),
     };
     keepTree(place, tree, say);
+  }
+}
+
+/** umoci 0.4 now and then crashes in its read-ahead when it cannot write, and a stack is no reason: it is asked once more. */
+async function unpack(layout: string, bundle: string): Promise<void> {
+  const argv = ['unpack', '--image', `${layout}:${TAG}`, bundle];
+  try {
+    await execa('umoci', argv, { stdin: 'ignore' });
+  } catch (error) {
+    if (!textOf(error).includes('pgzip.(*Reader).doReadAhead')) throw error;
+    rmSync(bundle, { recursive: true, force: true });
+    await execa('umoci', argv, { stdin: 'ignore' });
   }
 }
 
