@@ -47,6 +47,7 @@ export default tseslint.config(
   {
     files: [
       'src/cli/**',
+      'src/remote/**',
       'src/runner/**',
       'src/kernel/**',
       'src/engine/{engine-main,lab-main,engine,outer}.ts',

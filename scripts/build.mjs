@@ -225,8 +225,9 @@ function removeStale(made) {
   }
 }
 
-function inputs() {
-  const hash = createHash('sha256').update(process.version);
+/** The same wherever it is built: by it a laptop and its lab host know that they are one program. */
+function buildId() {
+  const hash = createHash('sha256');
   const files = [
     'package-lock.json',
     'tsconfig.json',
@@ -236,7 +237,7 @@ function inputs() {
   const sources = globSync('src/**/*', { cwd: root, dot: true }).sort();
   for (const file of [...files, ...sources])
     hash.update(`${file}\0`).update(readFileSync(join(root, file)));
-  return hash.digest('hex');
+  return hash.digest('hex').slice(0, 16);
 }
 
 function outputs() {
@@ -258,7 +259,8 @@ function isBuilt(wanted) {
   );
 }
 
-const wanted = inputs();
+const id = buildId();
+const wanted = `${process.version} ${id}`;
 if (process.argv.includes('--unless-built') && isBuilt(wanted)) process.exit();
 const { build } = await import('esbuild').catch((error) => {
   // `npm ci --omit=dev`: whoever wants no tools is told, and has the packages all the same
@@ -280,7 +282,8 @@ const assets = copyAssets();
 const programs = await bundlePrograms();
 const commands = await bundleCommands();
 const bundled = await bundlePages();
-removeStale([...assets, ...bundled, ...programs, ...commands]);
+removeStale([...assets, ...bundled, ...programs, ...commands, 'build-id']);
+writeFileSync(join(dist, 'build-id'), id);
 const main = join(dist, 'cli', 'main.js');
 if (existsSync(main)) {
   if (!readFileSync(main, 'utf8').startsWith('#!'))

@@ -138,6 +138,14 @@ const LAYERS = [
     packages: `${PURE} tinyglobby`,
     node: '*',
   },
+  // the runner's work on another machine
+  {
+    name: 'remote',
+    files: /^remote\//,
+    may: 'scenario topology record report clab image kernel host runner',
+    packages: 'execa ssh2 tar-stream',
+    node: '*',
+  },
   // pages of runs for browsers; a worker of its own reads and judges them
   {
     name: 'serve',

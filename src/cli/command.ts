@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import type { LabHost } from '../remote/home/lab-host.ts';
 import type { Io } from './io.ts';
 
 /** An option of a command. A `list` may be given several times. */
@@ -32,12 +33,19 @@ export interface Command<A = unknown> {
   readonly rest?: string;
   /** argv again, typed: yargs lets `--seed` without a value and a doubled `--seed` through */
   readonly schema: z.ZodType<A>;
-  run(args: A, io: Io): Promise<number>;
+  /**
+   * It takes `--on`. 'whole': all of it happens on the lab host. 'parts': it runs here, and is given the lab host. 'runs': the
+   * same, and it makes runs there.
+   */
+  readonly onLabHost?: 'whole' | 'parts' | 'runs';
+  /** What comes before a connection, which may ask for a password or fail: checks of arguments, removal of old results. */
+  prepare?(args: A, io: Io): void | Promise<void>;
+  run(args: A, io: Io, host?: LabHost): Promise<number>;
 }
 
 /** Keeps a command's argument type to itself, so that all commands fit one table. */
 export function defineCommand<A>(command: Command<A>): Command {
-  return command;
+  return { ...command, options: { ...command.options, ...labHostOptions(command.onLabHost) } };
 }
 
 /** An entry of the command table: what help needs without loading the command. */
@@ -53,4 +61,32 @@ export interface CommandGroup {
   readonly name: string;
   readonly about: string;
   readonly commands: readonly CommandLeaf[];
+}
+
+function labHostOptions(use: Command['onLabHost']): Command['options'] {
+  if (use === undefined) return {};
+  return {
+    on: {
+      type: 'string',
+      value: 'HOST',
+      about: 'on a lab host, by SSH: [USER@]HOST[:PORT], or an alias',
+    },
+    install: {
+      type: 'boolean',
+      about: '--on: bring this version, its kernel and images where they are missing',
+    },
+    'ssh-config': { type: 'string', value: 'FILE', about: '--on: instead of ~/.ssh/config' },
+    heartbeat: {
+      type: 'string',
+      value: 'DURATION',
+      about: '--on: so long a silence is a lost connection (default 30s)',
+    },
+    ...(use === 'runs' && {
+      'remote-reports': {
+        type: 'string',
+        value: 'DIR',
+        about: '--on: where the lab host keeps runs, or none (default: reports/ in its home)',
+      },
+    }),
+  };
 }

@@ -120,6 +120,11 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./command/run.ts')).command,
   },
   {
+    name: 'attach',
+    about: 'come back to runs that were detached on a lab host, and fetch them',
+    load: async () => (await import('./command/attach.ts')).command,
+  },
+  {
     name: 'validate',
     about: 'check scenarios and their labs without starting anything',
     load: async () => (await import('./command/validate.ts')).command,

@@ -7,6 +7,8 @@ import { commandText, groupText, overviewText } from './help.ts';
 import type { Io } from './io.ts';
 import { parseArgv, splitRest } from './parse-argv.ts';
 import { sayError } from './say-error.ts';
+import { readLabHostOptions } from './lab-host-options.ts';
+import { sendErrand } from './errand.ts';
 
 /** argv to exit code. Never throws: every error becomes words on stderr and a code. */
 export async function dispatch(argv: readonly string[], io: Io): Promise<number> {
@@ -56,5 +58,13 @@ async function runCommand(
     io.out(commandText(path, command));
     return EXIT.pass;
   }
-  return command.run(parseArgv(command, argv), io);
+  const args = parseArgv(command, argv);
+  const options = readLabHostOptions(command, argv);
+  await command.prepare?.(args, io);
+  if (options === undefined) return command.run(args, io);
+  const { LabHost } = await import('../remote/home/lab-host.ts');
+  await using host = await LabHost.connect(options, (line) => io.err(`${line}\n`));
+  return command.onLabHost === 'whole'
+    ? await sendErrand(host, { type: 'command', path, args }, io)
+    : await command.run(args, io, host);
 }

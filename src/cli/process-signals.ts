@@ -35,3 +35,9 @@ export class ProcessSignals extends Interrupts implements Disposable {
 export function callerOf(io: Io, interrupts: Interrupts): Caller {
   return { environment: io.env, interrupts, say: (line) => io.err(`${line}\n`) };
 }
+
+/** Do something that signals end in good order. */
+export async function withCaller<T>(io: Io, act: (caller: Caller) => Promise<T>): Promise<T> {
+  using signals = new ProcessSignals();
+  return await act(callerOf(io, signals));
+}

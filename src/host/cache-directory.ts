@@ -13,17 +13,25 @@ export const SHARED_CACHE = '/var/cache/chaos';
 
 /** Where this user makes what is kept: ${XDG_CACHE_HOME:-~/.cache}/chaos, for root SHARED_CACHE. */
 export function cacheOf(environment: Environment): string {
-  if (isRoot() && givenCache(environment) === undefined) return SHARED_CACHE;
+  if (isRoot() && given(environment['XDG_CACHE_HOME']) === undefined) return SHARED_CACHE;
   return ownCache(environment);
 }
 
 /** The same without what is for everybody. */
 export function ownCache(environment: Environment): string {
-  const home = isOfAnother(homedir()) ? userInfo().homedir : homedir();
-  return join(givenCache(environment) ?? join(home, '.cache'), OURS);
+  return join(given(environment['XDG_CACHE_HOME']) ?? join(ownHome(), '.cache'), OURS);
 }
 
-function givenCache({ XDG_CACHE_HOME: path }: Environment): string | undefined {
+/** For what cannot be made again: ${XDG_STATE_HOME:-~/.local/state}/chaos */
+export function stateDirectory(environment: Environment): string {
+  return join(given(environment['XDG_STATE_HOME']) ?? join(ownHome(), '.local', 'state'), OURS);
+}
+
+function ownHome(): string {
+  return isOfAnother(homedir()) ? userInfo().homedir : homedir();
+}
+
+function given(path: string | undefined): string | undefined {
   return path?.startsWith('/') === true && !isOfAnother(path) ? path : undefined;
 }
 

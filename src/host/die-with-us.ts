@@ -5,7 +5,10 @@
 const UNLESS_ORPHANED = '[ "$PPID" = "$0" ] && exec "$@"';
 
 /** argv that runs `argv` as a child of this process, in the same process, which is killed when this one ends: prctl(2). */
-export function dieWithUs(argv: readonly string[]): readonly [string, ...string[]] {
+export function dieWithUs(
+  argv: readonly string[],
+  signal: 'KILL' | 'TERM' = 'KILL',
+): readonly [string, ...string[]] {
   const shell = ['sh', '-c', UNLESS_ORPHANED, process.pid.toString()];
-  return ['setpriv', '--pdeathsig', 'KILL', '--', ...shell, ...argv];
+  return ['setpriv', '--pdeathsig', signal, '--', ...shell, ...argv];
 }

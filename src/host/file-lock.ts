@@ -1,3 +1,4 @@
+import { closeSync, existsSync, fstatSync, openSync, statSync } from 'node:fs';
 import { attempt, errnoName, lastErrno } from './libc.ts';
 
 /** flock(2) */
@@ -20,4 +21,28 @@ function lock(fd: number, kind: number): string {
   if (attempt.flock(fd, kind | LOCK.NO_WAIT) >= 0) return 'ours';
   const code = errnoName(lastErrno());
   return code === 'EWOULDBLOCK' || code === 'EAGAIN' ? 'taken' : code;
+}
+
+/** Make a file and lock it. Gives the descriptor; undefined where somebody has it. */
+export function takeLockFile(path: string): number | undefined {
+  for (;;) {
+    const fd = openSync(path, 'a');
+    if (tryLock(fd) === 'taken') {
+      closeSync(fd);
+      return undefined;
+    }
+    // whoever had it may have removed it meanwhile
+    if (statSync(path, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino) return fd;
+    closeSync(fd);
+  }
+}
+
+export function isLocked(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const fd = openSync(path, 'r');
+  try {
+    return tryLock(fd) === 'taken';
+  } finally {
+    closeSync(fd);
+  }
 }

@@ -7,9 +7,9 @@ import type { ImageTree } from './tree.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Tells of an image of other people whether it is here, whichever way its name is written. */
-export function pulledImages(environment: Environment): (image: string) => boolean {
-  const pulled = storedTrees(environment).filter(({ release }) => release === '');
+/** Tells of an image of other people whether it is among these, whichever way its name is written. */
+export function pulledImages(trees: readonly ImageTree[]): (image: string) => boolean {
+  const pulled = trees.filter(({ release }) => release === '');
   const names = new Set(pulled.map(({ name }) => canonicalReference(name)));
   return (image) => names.has(canonicalReference(image));
 }

@@ -38,7 +38,6 @@ export async function doctor(
     ...host.checks,
     ...embedded.checks,
     ...tries.faults(faults),
-    tries.whichChaos(),
     ...others,
   ];
   const somewhere: DoctorCheck = {

@@ -44,9 +44,23 @@ export function buildHint(config: KernelConfig = 'lab'): string {
   return config === 'full' ? 'chaos kernel build --full' : 'chaos kernel build';
 }
 
-/** The kernel that `chaos kernel build` made with this version's recipe; otherwise Debian's packaged one. */
-export function findKernel(config: KernelConfig = 'lab'): Promise<EmbeddedKernel | undefined> {
-  return Promise.resolve(builtKernels(config)[0] ?? packagedKernel());
+/**
+ * The kernel that `chaos kernel build` made with this version's recipe; otherwise Debian's packaged one.
+ * @param preferred digests that go before others
+ */
+export function findKernel(
+  config: KernelConfig = 'lab',
+  preferred: readonly string[] = [],
+): Promise<EmbeddedKernel | undefined> {
+  const built = builtKernels(config);
+  return Promise.resolve(
+    built.find(({ digest }) => preferred.includes(digest)) ?? built[0] ?? packagedKernel(),
+  );
+}
+
+/** Of those of our recipe, the ones that runs take here. */
+export function usualKernels(): readonly EmbeddedKernel[] {
+  return [builtKernels('lab'), builtKernels('full')].flatMap((kernels) => kernels.slice(0, 1));
 }
 
 /** The one that a run says it has. */

@@ -7,6 +7,7 @@ import { problemLines } from './problem-lines.ts';
 import { questionOf } from './question.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { visibleTexts } from './visible-texts.ts';
+import { optionValues } from './report-json.ts';
 
 export interface TerminalOptions {
   readonly color: boolean;
@@ -20,10 +21,13 @@ export interface TerminalOptions {
 export function terminalSummary(written: Report, options: TerminalOptions): string {
   const report = visibleTexts(written);
   const paint = painter(options.color);
+  const labHost = ['--on', '--ssh-config'].flatMap((option) =>
+    optionValues(report.run.command, option).flatMap((value) => [option, value]),
+  );
   // a replay in real time is another run, which says nothing
   const again =
     report.run.clock === 'warp'
-      ? ['chaos', 'replay', options.reportPath.replace(/\/[^/]*$/u, '')]
+      ? ['chaos', 'replay', options.reportPath.replace(/\/[^/]*$/u, ''), ...labHost]
       : report.run.command;
   return textOfBlocks([
     headLines(report, paint),

@@ -1,4 +1,6 @@
+import type { LabLock } from '../image/lab-lock.ts';
 import type { EngineMessage } from '../record/engine-message.ts';
+import type { RunFile } from '../record/run-file.ts';
 import type { Interrupts } from './interrupts.ts';
 
 /** What whoever starts a run, or holds a lab, adds to it. */
@@ -8,6 +10,23 @@ export interface Caller {
   /** a line about what takes its time before the run: images that are made */
   readonly say: (line: string) => void;
 }
+
+/** Of a run on a lab host: what only the machine knows that has read its files. */
+export interface Home {
+  readonly git: RunFile['git'];
+  /** digests of its kernels, which are taken where the lab host has them */
+  readonly kernels: readonly string[];
+  /** of the lock beside the lab file */
+  readonly packages: LabLock['packages'];
+  /** Bound links that stay links, by names in the run directory. Apart from the files: on the lab host they may lead somewhere. */
+  readonly links: readonly { readonly name: string; readonly target: string }[];
+}
+
+/**
+ * Gives who is told how a run goes, once everything is ready.
+ * @param nowMs when it was, for what is told later than it happens; default: `performance.now`
+ */
+export type Follow = (run: RunFile, nowMs?: () => number) => Promise<Progress>;
 
 /** Who is told how a run goes on. */
 export interface Progress extends Disposable {

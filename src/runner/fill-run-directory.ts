@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { chmodSync, mkdirSync, statSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { planCopies } from '../lab/clab/plan-copies.ts';
@@ -6,6 +6,7 @@ import type { Plan } from '../plan/plan.ts';
 import { RECORDS, type RunFile } from '../record/run-file.ts';
 import { copyBound, withoutOthers } from './bound/bound-entries.ts';
 import { isSameBound, rewriteTexts } from './bound/bound-texts.ts';
+import type { Home } from './caller.ts';
 import { runSources } from './run-sources.ts';
 import { FOR_OWNER, prepareRunDirectory, writeRunFile } from './run-directory.ts';
 
@@ -33,7 +34,11 @@ export interface PreparedRun {
 }
 
 /** Make a run directory that holds all that the run needs: run.json, and a copy of every file that the lab binds. */
-export function fillRunDirectory(path: string, facts: Omit<RunFile, 'schema'>): PreparedRun {
+export function fillRunDirectory(
+  path: string,
+  facts: Omit<RunFile, 'schema'>,
+  links: Home['links'] = [],
+): PreparedRun {
   const directory = prepareRunDirectory(path);
   // a bound file may have been private by the directory that it is in, or by its group; daemons print what they were told
   for (const name of ['lab', 'logs']) {
@@ -45,6 +50,7 @@ export function fillRunDirectory(path: string, facts: Omit<RunFile, 'schema'>): 
     copyBound(from, join(directory, to), directory);
   }
   rewriteTexts(topology, directory);
+  for (const { name, target } of links) addLink(join(directory, name), target);
   const plan = { ...facts.plan, topology };
   const planned: RunFile = { schema: 'chaos.run/1', records: RECORDS, ...facts, plan };
   // who waits for --pause-at may change the lab by hand
@@ -54,4 +60,12 @@ export function fillRunDirectory(path: string, facts: Omit<RunFile, 'schema'>): 
     : planned;
   writeRunFile(directory, run);
   return { directory, run };
+}
+
+/** Also to the copy of a directory that nobody may write to. */
+function addLink(path: string, target: string): void {
+  const { mode } = statSync(dirname(path));
+  chmodSync(dirname(path), FOR_OWNER.directory);
+  symlinkSync(target, path);
+  chmodSync(dirname(path), mode);
 }

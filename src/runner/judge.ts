@@ -13,6 +13,8 @@ import { eventsFileOf, readEventsFile, type EventsFile } from './read-log-file.t
 export interface JudgeOptions {
   /** of the run that this process has made: what host.ndjson is, or would be on a disk with space left */
   readonly host?: string;
+  /** whoever asks has the directory, and writes no more */
+  readonly isOver?: boolean;
 }
 
 /** The verdict on a run directory, from its three files alone; writes nothing. */
@@ -30,7 +32,7 @@ export function judge(runDirectory: string, options: JudgeOptions = {}): JudgedR
     digest: log.digest,
     damage: log.damage,
     host: options.host ?? (exists(host) ? textOf(host) : undefined),
-    isGoingOn: options.host === undefined && isWrittenTo(runDirectory),
+    isGoingOn: options.isOver !== true && isWrittenTo(runDirectory),
     daemonLines: (report) => readDaemonLines(runDirectory, run, records, report),
   });
 }

@@ -10,6 +10,7 @@ import { distDirectory, packageRoot } from '../kernel/places.ts';
 import { guestDigest, rootDigest } from '../kernel/root-digest.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { RunFile } from '../record/run-file.ts';
+import type { Home } from './caller.ts';
 import { containerImagesDigest, packagesOfContainers } from './docker/container-images.ts';
 import { engineNode, layersOf } from './images/lab-images.ts';
 import { kernelConfigOf } from './kernel-needs.ts';
@@ -24,15 +25,16 @@ interface Parts extends Pick<RunFile, 'kernel' | 'docker'> {
   readonly topology: Topology;
   /** undefined: its driver has images of its own */
   readonly images: LabImages | undefined;
+  readonly home?: Home | undefined;
 }
 
 export async function readProvenance(
-  { kernel, docker, topology, images }: Parts,
+  { kernel, docker, topology, images, home }: Parts,
   environment: Environment,
 ): Promise<Provenance> {
   const [git, embedded] = await Promise.all([
-    gitState(process.cwd()),
-    kernel === 'embedded' ? findKernel(kernelConfigOf(topology, docker)) : undefined,
+    home ? home.git : gitState(process.cwd()),
+    kernel === 'embedded' ? findKernel(kernelConfigOf(topology, docker), home?.kernels) : undefined,
   ]);
   // the machine's Docker may have images of another version of ours
   const hasOurs = docker && docker.place !== 'host';
@@ -86,7 +88,7 @@ function packageVersions({ trees }: LabImages): Record<string, string> {
   return Object.fromEntries(all.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-async function gitState(directory: string): Promise<RunFile['git']> {
+export async function gitState(directory: string): Promise<RunFile['git']> {
   const [head, status] = await Promise.all([
     output('git', ['-C', directory, 'rev-parse', 'HEAD']),
     output('git', ['-C', directory, 'status', '--porcelain', '--untracked-files=no']),

@@ -20,6 +20,7 @@ import type { RunFile } from '../record/run-file.ts';
 import { placeOfUser } from '../host/runtime-directory.ts';
 import { makeDirectory } from '../host/make-directory.ts';
 import { ownerName } from '../host/ownership.ts';
+import { removeTree } from '../host/remove-tree.ts';
 import { readTextFile } from '../host/text-file.ts';
 import { ActingRuns } from '../undo/acting-runs.ts';
 
@@ -46,31 +47,36 @@ export const FOR_OWNER = { file: 0o600, directory: 0o700 } as const;
 /** Others may look into a run directory for its reports, and put nothing there. */
 const RUN_DIRECTORY_MODE = 0o755;
 
+/** What a run was given and has recorded; host.ndjson, which seals it, last. */
+export const RECORD_FILES: readonly string[] = [
+  'docker.json',
+  'lab',
+  'logs',
+  'pcap',
+  'probes',
+  'engine-output.log',
+  'undo.ndjson',
+  LOG_TIMES_FILE,
+  FRAMES_FILE,
+  'events.ndjson',
+  'events.ndjson.gz',
+  'host.ndjson',
+];
+
 /** What a run writes into its directory; nothing else in there is ever removed. */
 const OWN_FILES = [
   'run.json',
   'engine.json',
-  'docker.json',
-  'events.ndjson',
-  'events.ndjson.gz',
-  'events.ndjson.gz.new',
-  'host.ndjson',
   'report.json',
   'report.html',
   'junit.xml',
   'summary.md',
-  'engine-output.log',
-  'undo.ndjson',
-  LOG_TIMES_FILE,
+  ...RECORD_FILES,
+  'events.ndjson.gz.new',
   FRAMES_REPLAY,
-  FRAMES_FILE,
   'frames.pcapng',
   'control.sock',
-  'logs',
-  'pcap',
-  'lab',
   'chaos-lab',
-  'probes',
   SPARE_FILE,
   UNFINISHED_LOOP,
 ];
@@ -197,7 +203,7 @@ export function prepareRunDirectory(path: string): string {
       hint: 'name a directory that does not exist yet',
     });
   }
-  for (const name of OWN_FILES) rmSync(join(absolute, name), { recursive: true, force: true });
+  for (const name of OWN_FILES) removeTree(join(absolute, name));
   return absolute;
 }
 
@@ -223,7 +229,7 @@ export function removeRun(path: string): void {
   using _lock = lockRunDirectory(path);
   const marks = ['engine.json', 'run.json'];
   for (const name of [...OWN_FILES.filter((own) => !marks.includes(own)), ...marks]) {
-    rmSync(join(path, name), { recursive: true, force: true });
+    removeTree(join(path, name));
   }
   removeIfEmpty(path);
 }

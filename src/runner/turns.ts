@@ -5,7 +5,7 @@ import type { Interrupts } from './interrupts.ts';
 import { labSizeOf } from './lab-size.ts';
 
 /** A run beside others leaves them room: what its nodes write is in memory too. */
-const SPARE_MB = 256;
+export const SPARE_MB = 256;
 
 interface Asked {
   readonly neededMb: number;
@@ -13,7 +13,7 @@ interface Asked {
   readonly isShared: boolean;
 }
 
-interface Machine {
+export interface Machine {
   readonly cores: number;
   readonly freeMb: number;
 }
@@ -79,7 +79,7 @@ export class Turns {
   }
 }
 
-function machineNow(): Machine {
+export function machineNow(): Machine {
   const { machineMemoryMb, groupMemoryMb } = limitsHere();
   return { cores: availableParallelism(), freeMb: Math.min(machineMemoryMb, groupMemoryMb) };
 }

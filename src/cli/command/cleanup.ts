@@ -14,6 +14,7 @@ export const command: Command = defineCommand({
   options: { 'dry-run': { type: 'boolean', about: 'only say what would be done' } },
   examples: [],
   schema,
+  onLabHost: 'whole',
   async run({ 'dry-run': dryRun }, io) {
     const failures: string[] = [];
     const runs = deadRuns(io);

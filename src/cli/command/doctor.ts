@@ -1,35 +1,13 @@
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { ChaosError, jsonText } from '../../errors.ts';
-import {
-  doctor,
-  fixCommands,
-  type DoctorCheck,
-  type DoctorReport,
-  type NeededByFault,
-} from '../../kernel/doctor.ts';
-import { storedTrees } from '../../image/store.ts';
-import { findContainerlab } from '../../lab/containerlab/binary.ts';
-import type { DockerPlaceName } from '../../lab/containerlab/docker-place.ts';
-import {
-  buildCommand,
-  containerImagesOf,
-  namesToBuild,
-} from '../../lab/containerlab/image-sets.ts';
-import { findContainerImages } from '../../runner/docker/container-images.ts';
-import { findProgram } from '../../kernel/find-program.ts';
+import { ChaosError } from '../../errors.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { planOf, type LabInputs } from '../../runner/read/read-plan.ts';
 import { defineCommand, type Command } from '../command.ts';
-import { EXIT } from '../exit-code.ts';
+import { sendErrand } from '../errand.ts';
+import { examine } from '../examine.ts';
 import type { Io } from '../io.ts';
-import { planOf } from '../../runner/read/read-plan.ts';
+import { withCaller } from '../process-signals.ts';
 import { findScenarios } from '../run/find-scenarios.ts';
-import { filesOfFaults } from '../../runner/check-faults.ts';
-import { archiveCheck, imageChecks } from '../../runner/images/image-checks.ts';
-import { dockerOffers } from '../../runner/docker/docker-offers.ts';
-import { labSizeOf, largest } from '../../runner/lab-size.ts';
-import { table } from '../table.ts';
 
 const schema = z.object({
   file: z.array(z.string()).default([]),
@@ -37,28 +15,6 @@ const schema = z.object({
   fix: z.boolean().default(false),
   json: z.boolean().default(false),
 });
-
-const FOR_CONTAINERS = '--driver containerlab';
-
-interface Needed {
-  /** undefined: no scenario was named */
-  readonly plans: readonly Plan[] | undefined;
-  readonly faults: readonly NeededByFault[];
-}
-
-/** Of these scenarios; without any what every kind of fault needs. */
-async function neededBy(files: readonly string[], driver: string, io: Io): Promise<Needed> {
-  const faults = filesOfFaults();
-  if (files.length === 0) return { plans: undefined, faults };
-  const { scenarios, refused } = findScenarios(files, [], io);
-  if (refused.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
-  const plans: Plan[] = [];
-  for (const scenario of scenarios) plans.push((await planOf(scenario, { driver })).plan);
-  const kinds = new Set(
-    plans.flatMap(({ steps }) => steps.flatMap((step) => step.faults)).map((fault) => fault.kind),
-  );
-  return { plans, faults: faults.filter(({ fault }) => kinds.has(fault)) };
-}
 
 export const command: Command = defineCommand({
   name: 'doctor',
@@ -84,100 +40,26 @@ export const command: Command = defineCommand({
   },
   examples: [['chaos doctor --fix scenarios/flaky-wan.yml', 'get what this scenario needs']],
   schema,
-  async run({ file, driver, fix, json }, io) {
-    const { plans, faults } = await neededBy(file, driver, io);
-    const look = async (): Promise<DoctorReport> => {
-      // side by side: it waits for the network
-      const [archive, containers] = await Promise.all([
-        archiveCheck(),
-        containerChecks(plans ?? []),
-      ]);
-      const images = driver === 'netns' ? imageChecks(plans, storedTrees(io.env)) : [];
-      const size = largest((plans ?? []).map(labSizeOf));
-      return doctor(faults, [archive, ...images, ...containers], size);
-    };
-    const commands = (): readonly (readonly string[])[] => [
-      ...fixCommands(report),
-      ...(driver === 'containerlab' ? fixCommands(report, FOR_CONTAINERS) : []),
-    ];
-    let report = await look();
-    if (fix && repair(commands(), io)) report = await look();
-    if (json) io.out(jsonText(report));
-    else say(report, commands(), io);
-    return report.ok ? EXIT.pass : EXIT.cannotRunHere;
+  onLabHost: 'parts',
+  async run({ file, driver, fix, json }, io, host) {
+    const plans = file.length === 0 ? undefined : await plansOf(file, { driver, host }, io);
+    if (host === undefined) return examine({ plans, driver, fix, json }, io);
+    for (const { topology } of plans ?? []) {
+      await withCaller(io, (caller) => host.bringImages(topology, driver, caller));
+    }
+    const { about, on } = host.connection;
+    return sendErrand(
+      host,
+      { type: 'doctor', plans, driver, fix, json, connection: { about, on } },
+      io,
+    );
   },
 });
 
-/** For --driver containerlab only: what it starts from, and whether each place for its Docker works here. */
-async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
-  const made = (name: string, path: string | undefined, fix: readonly string[]): DoctorCheck => ({
-    ...{ name, ok: path !== undefined, optional: true, onlyFor: FOR_CONTAINERS },
-    detail: path ?? `not there (only ${FOR_CONTAINERS} needs it)`,
-    ...(path === undefined && { fix }),
-  });
-  const sets = imageSets(plans).map((names) => ({
-    names,
-    disk: findContainerImages(process.env, names)?.disk,
-  }));
-  const wanted = sets.find(({ disk }) => disk === undefined) ?? sets[0];
-  const offers = await dockerOffers({ netem: false }, wanted?.names ?? [], process.env);
-  const places = Object.entries(PLACE_NAMES).map(([place, name]) => {
-    const { works, detail } = offers[place as DockerPlaceName];
-    return { name, ok: works, optional: true, detail, onlyFor: FOR_CONTAINERS };
-  });
-  return [
-    made('dockerd', findProgram('dockerd'), ['apt-get', 'install', '-y', 'docker.io']),
-    made('stock containerlab', findContainerlab(process.env), ['chaos', 'lab', 'containerlab']),
-    ...sets.map(({ names, disk }) => {
-      const of = names.length === 0 ? '' : `: ${names.join(', ')}`;
-      return made(`images of containers${of}`, disk, buildCommand(names));
-    }),
-    ...places,
-  ];
-}
-
-/** What Dockers of these labs start with, each set once; the usual one where no scenario was named. */
-function imageSets(plans: readonly Plan[]): readonly (readonly string[])[] {
-  const sets = plans.map(({ topology }) => namesToBuild(containerImagesOf(topology)));
-  const distinct = new Map(sets.map((names) => [names.join(' '), names]));
-  return distinct.size === 0 ? [[]] : [...distinct.values()];
-}
-
-const PLACE_NAMES = {
-  host: '--docker host',
-  own: '--docker own',
-  guest: '--docker own, embedded',
-} satisfies Readonly<Record<DockerPlaceName, string>>;
-
-function say(report: DoctorReport, commands: readonly (readonly string[])[], io: Io): void {
-  const rows = report.checks.map(({ name, ok, optional, detail }) => [
-    ok ? 'ok' : optional ? '--' : 'NO',
-    name,
-    detail,
-  ]);
-  io.out(`${table(rows).join('\n')}\n`);
-  if (commands.length === 0) return;
-  io.out('\nto get what is missing (or: chaos doctor --fix):\n');
-  for (const argv of commands) io.out(`  ${argv.join(' ')}\n`);
-}
-
-/** Runs each command until one fails; true when there was any. */
-function repair(commands: readonly (readonly string[])[], io: Io): boolean {
-  for (const argv of commands) {
-    io.err(`runs: ${argv.join(' ')}\n`);
-    const [program = '', ...rest] = ourselves(argv);
-    const { status } = spawnSync(program, rest, { stdio: ['inherit', 2, 2] });
-    if (status !== 0) {
-      io.err(`  failed (exit ${String(status)})\n`);
-      break;
-    }
-  }
-  return commands.length > 0;
-}
-
-/** The `chaos` on PATH may be another program. */
-function ourselves(argv: readonly string[]): readonly string[] {
-  if (argv[0] !== 'chaos') return argv;
-  const main = fileURLToPath(new URL('../main.js', import.meta.url));
-  return [process.execPath, main, ...argv.slice(1)];
+async function plansOf(files: readonly string[], inputs: LabInputs, io: Io): Promise<Plan[]> {
+  const { scenarios, refused } = findScenarios(files, [], io);
+  if (refused.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
+  const plans: Plan[] = [];
+  for (const scenario of scenarios) plans.push((await planOf(scenario, inputs)).plan);
+  return plans;
 }

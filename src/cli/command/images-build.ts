@@ -36,6 +36,7 @@ export const command: Command = defineCommand({
     ['chaos images build frr --release trixie', 'FRRouting 10 beside the 8 of bookworm'],
   ],
   schema,
+  onLabHost: 'whole',
   async run({ names = [], release = DEFAULT_RELEASE }, io) {
     const { ensureTrees } = await import('../../image/ensure.ts');
     const asked = (names.length === 0 ? NAMES : names).map((name) => `${name}@${release}`);

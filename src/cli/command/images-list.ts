@@ -12,6 +12,7 @@ export const command: Command = defineCommand({
   options: { json: { type: 'boolean', about: 'as JSON' } },
   examples: [],
   schema,
+  onLabHost: 'whole',
   async run({ json }, io) {
     const { listTrees } = await import('../../image/manage.ts');
     const trees = listTrees(io.env);

@@ -22,6 +22,7 @@ export const command: Command = defineCommand({
     ['chaos images pull docker-daemon:acme/router:7', "from the machine's Docker"],
   ],
   schema,
+  onLabHost: 'whole',
   async run({ references }, io) {
     const { pullImages } = await import('../../image/manage.ts');
     await withImages(io, (options) => pullImages(references, options));

@@ -11,6 +11,7 @@ export const command: Command = defineCommand({
   options: {},
   examples: [['chaos images remove frr@trixie', '']],
   schema,
+  onLabHost: 'whole',
   async run({ names }, io) {
     const { removeImages } = await import('../../image/manage.ts');
     await withImages(io, (options) => removeImages(names, options));

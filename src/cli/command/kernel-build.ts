@@ -32,6 +32,7 @@ export const command: Command = defineCommand({
   },
   examples: [],
   schema,
+  onLabHost: 'whole',
   async run({ jobs, into, full }, io) {
     const { buildKernel } = await import('../../kernel/build.ts');
     if (process.arch !== 'x64') {

@@ -15,6 +15,7 @@ export const command: Command = defineCommand({
   },
   examples: [],
   schema,
+  onLabHost: 'whole',
   async run({ json, full }, io) {
     const config = full ? 'full' : 'lab';
     const { buildHint, findKernel } = await import('../../kernel/find-kernel.ts');

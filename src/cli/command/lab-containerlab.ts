@@ -12,6 +12,7 @@ export const command: Command = defineCommand({
     ['$(chaos lab containerlab) validate -t LAB.clab.yml', 'what containerlab says of a lab'],
   ],
   schema,
+  onLabHost: 'whole',
   async run(_args, io) {
     const { buildContainerlab } = await import('../../lab/containerlab/binary.ts');
     const path = await buildContainerlab(process.env, (line) => {

@@ -24,6 +24,7 @@ export const command: Command = defineCommand({
   options: {},
   examples: [],
   schema,
+  onLabHost: 'whole',
   async run({ lab: name }, io) {
     const gone = heldLabs(io.env).find((lab) => lab.name === name && !lab.isHeld);
     if (gone !== undefined && removeGone(gone, io)) return EXIT.pass;

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { defineCommand, type Command } from '../command.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
-import { findLab } from '../../runner/held-lab/lab-directory.ts';
 
 const schema = z.object({
   node: z.string(),
@@ -18,10 +17,11 @@ export const command: Command = defineCommand({
   rest: 'COMMAND [ARGUMENTS]',
   examples: [['chaos lab exec fw-a -- ip -br address', 'addresses of a firewall']],
   schema,
-  async run({ node, lab, rest }, io) {
+  onLabHost: 'parts',
+  async run({ node, lab, rest }, io, host) {
     if (rest.length === 0) {
       throw new ChaosError('usage', 'no command', { hint: `chaos lab exec ${node} -- COMMAND` });
     }
-    return execInNode(findLab(io.env, lab), { node, argv: rest, terminal: false });
+    return execInNode({ lab, node, argv: rest, terminal: false }, io, host);
   },
 });

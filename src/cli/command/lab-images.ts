@@ -40,6 +40,7 @@ export const command: Command = defineCommand({
     ['sudo chaos lab images build --docker host', "and into the machine's Docker"],
   ],
   schema,
+  onLabHost: 'whole',
   async run({ what, names, docker }, io) {
     if (what === 'path') {
       const { requireContainerImages } = await import('../../runner/docker/container-images.ts');

@@ -18,6 +18,7 @@ export const command: Command = defineCommand({
   options: { json: { type: 'boolean', about: 'as JSON' } },
   examples: [],
   schema,
+  onLabHost: 'whole',
   async run({ json }, io) {
     const labs = [];
     for (const lab of heldLabs(io.env)) labs.push({ lab, nodes: await nodesOf(lab) });

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { defineCommand, type Command } from '../command.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
-import { findLab } from '../../runner/held-lab/lab-directory.ts';
 
 const schema = z.object({ node: z.string(), lab: z.string().optional() });
 
@@ -12,8 +11,9 @@ export const command: Command = defineCommand({
   options: { lab: { type: 'string', value: 'NAME', about: 'which lab (default: the only one)' } },
   examples: [['chaos lab shell router-a', 'then: vtysh']],
   schema,
-  run({ node, lab }, io) {
+  onLabHost: 'parts',
+  run({ node, lab }, io, host) {
     const terminal = io.outIsTty;
-    return execInNode(findLab(io.env, lab), { node, argv: ['bash', '-i'], terminal });
+    return execInNode({ lab, node, argv: ['bash', '-i'], terminal }, io, host);
   },
 });

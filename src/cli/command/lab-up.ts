@@ -1,13 +1,11 @@
 import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { defineCommand, type Command } from '../command.ts';
-import type { Io } from '../io.ts';
-import { prepareLab, type PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
+import { sendErrand } from '../errand.ts';
 import { checkDriver } from '../../runner/driver.ts';
-import { holdInForeground } from '../lab/hold-in-foreground.ts';
+import { bringUp } from '../lab/bring-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
-import { startInBackground } from '../lab/start-in-background.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
+import { withCaller } from '../process-signals.ts';
 import {
   DOCKERS,
   KERNELS,
@@ -64,22 +62,20 @@ export const command: Command = defineCommand({
     ['chaos lab up --driver containerlab LAB.clab.yml', "as containers of the machine's Docker"],
   ],
   schema,
-  async run(args: Args, io: Io) {
+  onLabHost: 'parts',
+  async prepare(args) {
     if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold exclude each other');
     await checkDriver(args);
-    const lab = await prepare(args, io);
-    return args.d
-      ? startInBackground(lab, io)
-      : holdInForeground(lab.directory, io, () => {
-          io.err('ready. Ctrl-C ends it; in another terminal: chaos lab shell NODE\n');
-        });
+  },
+  async run({ file, d: isBackground, name, image, driver, docker, kernel }, io, host) {
+    const images = readAssignments(image, '--image');
+    const lab = await readLabOrScenario(file, { driver, images, host });
+    const asked = { file, driver, docker, kernel, name: name ?? lab.topology.name };
+    if (host === undefined) return bringUp({ lab, asked, isBackground, on: '' }, io);
+    const { topology, home } = await withCaller(io, (caller) =>
+      host.sendLab(lab.topology, driver, caller),
+    );
+    const there = { lab: { ...lab, topology }, asked: { ...asked, home }, on: host.connection.on };
+    return sendErrand(host, { type: 'lab-up', ...there, isBackground }, io);
   },
 });
-
-async function prepare(args: Args, io: Io): Promise<PreparedLab> {
-  using signals = new ProcessSignals();
-  const images = readAssignments(args.image, '--image');
-  const lab = await readLabOrScenario(args.file, { driver: args.driver, images });
-  const name = args.name ?? lab.topology.name;
-  return await prepareLab(lab, { ...args, name }, callerOf(io, signals));
-}

@@ -32,13 +32,15 @@ export const command: Command = defineCommand({
   },
   examples: [['chaos plan scenarios/flaky-wan.yml', 'what would happen, and when']],
   schema,
-  async run({ file, seed, set, image, driver, json }, io) {
+  onLabHost: 'parts',
+  async run({ file, seed, set, image, driver, json }, io, host) {
     await checkDriver({ driver });
     const { plan } = await readPlan(scenarioFile(file), {
       ...(seed !== undefined && { seed: Number(seed) }),
       set: readAssignments(set),
       images: readAssignments(image, '--image'),
       driver,
+      host,
     });
     driverFor(plan.topology, { driver });
     if (json) io.out(jsonText(plan));

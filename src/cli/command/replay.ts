@@ -6,7 +6,7 @@ import type { RunFile } from '../../record/run-file.ts';
 import type { Progress } from '../../runner/caller.ts';
 import { replayDifferences } from '../../runner/compare-logs.ts';
 import { readReplay } from '../../runner/read/replay.ts';
-import { run } from '../../runner/run.ts';
+import { thisMachine } from '../../runner/run.ts';
 import { defineCommand, type Command } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
@@ -41,13 +41,14 @@ export const command: Command = defineCommand({
     ['chaos replay reports/20261121-120000-flaky-wan-1', 'exit 0: same bytes; 1: what differs'],
   ],
   schema,
-  async run({ run: directory, out, quiet, verbose }: Args, io: Io) {
+  onLabHost: 'runs',
+  async run({ run: directory, out, quiet, verbose }: Args, io: Io, host) {
     const asked = readReplay(directory);
     checkOut(directory, out);
     using signals = new ProcessSignals();
     const follow = (prepared: RunFile): Promise<Progress> =>
       startProgress(prepared, io, { quiet, verbose });
-    const again = await run(asked, callerOf(io, signals), out, follow);
+    const again = await (host ?? thisMachine).run(asked, callerOf(io, signals), out, follow);
     indexAt({ out, isLoop: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;
     const differences = await replayDifferences(directory, again.directory);

@@ -12,7 +12,7 @@ import type { Scenario } from '../../scenario/read-scenario.ts';
 import { expandSweep, type SweepOptions } from '../../scenario/sweep.ts';
 import { checkFaultNeeds } from '../../runner/check-faults.ts';
 import { findScenarios } from '../run/find-scenarios.ts';
-import { planOf, type PlanInputs } from '../../runner/read/read-plan.ts';
+import { planOf, type LabInputs } from '../../runner/read/read-plan.ts';
 import { checkDriver, driverFor } from '../../runner/driver.ts';
 import { assignment, driverOption, imageOption, readAssignments } from '../run/run-settings.ts';
 import { sayError } from '../say-error.ts';
@@ -43,7 +43,8 @@ export const command: Command = defineCommand({
   },
   examples: [['chaos validate scenarios/', 'all of them']],
   schema,
-  async run({ file, set, image, driver }, io) {
+  onLabHost: 'parts',
+  async run({ file, set, image, driver }, io, host) {
     await checkDriver({ driver });
     const values = readAssignments(set);
     const images = readAssignments(image, '--image');
@@ -51,7 +52,7 @@ export const command: Command = defineCommand({
     const labs = file.filter((path) => attemptOr(false, () => isLab(path)));
     const codes = labs.map((path) =>
       attempt(io, () => {
-        sayNotes(readLab(path, {}, driver, images).topology, io);
+        sayNotes(readLab(path, {}, driver, images, host).topology, io);
         io.out(`${path}: valid\n`);
       }),
     );
@@ -61,7 +62,7 @@ export const command: Command = defineCommand({
     const all = [...(await Promise.all(codes)), ...refused.map(({ code }) => code)];
     for (const scenario of scenarios) {
       const code = await attempt(io, async () => {
-        const plans = await plansOf(scenario, { set: values, images, driver });
+        const plans = await plansOf(scenario, { set: values, images, driver, host });
         const [first] = plans;
         if (first !== undefined) {
           sayNotes(first.topology, io);
@@ -85,7 +86,7 @@ const MOST_PLANS = 500;
 /** One for each set of parameters that `run` would take: seeds change only what is picked. */
 async function plansOf(
   scenario: Scenario,
-  { set, ...inputs }: Pick<SweepOptions, 'set'> & Pick<PlanInputs, 'images' | 'driver'>,
+  { set, ...inputs }: Pick<SweepOptions, 'set'> & LabInputs,
 ): Promise<Plan[]> {
   const cells = new Map(
     expandSweep(scenario, { set }).map((cell) => [JSON.stringify(cell.params), cell]),

@@ -1,9 +1,13 @@
 import { constants } from 'node:os';
 import { ChaosError } from '../../errors.ts';
-import type { HeldLab } from '../../runner/held-lab/lab-directory.ts';
+import { findLab } from '../../runner/held-lab/lab-directory.ts';
 import { talkTo, type LabConversation } from '../../runner/held-lab/lab-client.ts';
+import type { LabHost } from '../../remote/home/lab-host.ts';
+import type { Io } from '../io.ts';
 
 export interface NodeCommand {
+  /** undefined: the only one */
+  readonly lab: string | undefined;
   readonly node: string;
   readonly argv: readonly string[];
   /** a terminal of its own: for a shell */
@@ -11,8 +15,12 @@ export interface NodeCommand {
 }
 
 /** Run a command in a node with our own standard streams; its exit code (128 + number for a signal). */
-export async function execInNode(lab: HeldLab, command: NodeCommand): Promise<number> {
-  const conversation = await talkTo(lab);
+export async function execInNode(
+  { lab, ...command }: NodeCommand,
+  io: Io,
+  host?: LabHost,
+): Promise<number> {
+  const conversation = host?.talkTo(lab) ?? (await talkTo(findLab(io.env, lab)));
   conversation.send({ type: 'exec', ...command });
   const raw = command.terminal && process.stdin.isTTY;
   if (raw) process.stdin.setRawMode(true);

@@ -3,15 +3,12 @@ import { readLab, readUserFile, type LabText } from '../../runner/read/read-lab.
 import { scenarioFile } from '../../runner/read/named-scenarios.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
-import { readLabOf, readScenarioFile, type PlanInputs } from '../../runner/read/read-plan.ts';
+import { readLabOf, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
 
 /** A file that is a lab, or a scenario, whose lab is then meant. A lab file is one that has a topology. */
-export async function readLabOrScenario(
-  path: string,
-  inputs: Pick<PlanInputs, 'driver' | 'images'> = {},
-): Promise<LabText> {
+export async function readLabOrScenario(path: string, inputs: LabInputs = {}): Promise<LabText> {
   return isLabFile(path)
-    ? readLab(path, {}, inputs.driver, inputs.images)
+    ? readLab(path, {}, inputs.driver, inputs.images, inputs.host)
     : readLabOf(readScenarioFile(scenarioFile(path)), inputs);
 }
 

@@ -10,8 +10,9 @@ import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
 /**
  * A session leader holds the lab when this process has gone; it has the lab's directory on its command line, by which
  * it is known again. Gives back when the lab is ready, or fails with what the holder said.
+ * @param on what commands for this lab end with
  */
-export async function startInBackground(lab: PreparedLab, io: Io): Promise<number> {
+export async function startInBackground(lab: PreparedLab, io: Io, on: string): Promise<number> {
   const { id: name } = lab.run;
   const logPath = join(lab.directory, 'holder.log');
   const log = openSync(logPath, 'a');
@@ -36,6 +37,6 @@ export async function startInBackground(lab: PreparedLab, io: Io): Promise<numbe
   child.disconnect();
   child.unref();
   io.out(`${name} is up (pid ${String(child.pid)})\n`);
-  io.err(`  chaos lab shell NODE --lab ${name}\n  chaos lab down ${name}\n`);
+  io.err(`  chaos lab shell NODE --lab ${name}${on}\n  chaos lab down ${name}${on}\n`);
   return EXIT.pass;
 }

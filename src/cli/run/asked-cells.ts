@@ -1,6 +1,7 @@
 import { ChaosError } from '../../errors.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { cellsOf, type Cell } from '../../runner/read/cells.ts';
+import type { LabPlace } from '../../runner/read/read-lab.ts';
 import { nearName } from '../../scenario/near-name.ts';
 import type { Io } from '../io.ts';
 import { findScenarios } from './find-scenarios.ts';
@@ -13,13 +14,18 @@ export interface AskedCells {
 }
 
 /** Every run that files, seeds and parameters ask for, and scenarios of which none can be made. */
-export async function askedCells(settings: RunSettings, io: Io): Promise<AskedCells> {
+export async function askedCells(
+  settings: RunSettings,
+  io: Io,
+  host?: LabPlace,
+): Promise<AskedCells> {
   const found = findScenarios(settings.file, settings.tag, io);
   const refused = [...found.refused];
   const cells: Cell[] = [];
   for (const scenario of found.scenarios) {
     try {
       const own = await cellsOf(scenario, {
+        host,
         driver: settings.driver,
         images: readAssignments(settings.image, '--image'),
         set: readAssignments(settings.set),

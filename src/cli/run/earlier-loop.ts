@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { jsonText } from '../../errors.ts';
 import { exists, ifThere } from '../../host/absent.ts';
 import { isFull } from '../../host/full-disk.ts';
+import { removeTree } from '../../host/remove-tree.ts';
 import type { RunResult } from '../../check/result.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
@@ -15,7 +16,7 @@ import {
   removeIfEmpty,
   UNFINISHED_LOOP,
 } from '../../runner/run-directory.ts';
-import { chooseParts, type FinishedRun, type RunParts } from '../../runner/run.ts';
+import type { FinishedRun, RunParts } from '../../runner/run.ts';
 import { isRunOf } from '../../runner/fill-run-directory.ts';
 import { readTextFile } from '../../host/text-file.ts';
 import type { Io } from '../io.ts';
@@ -27,7 +28,7 @@ import { tableFiles } from './table-files.ts';
 /** Beside the runs of a loop: those of the one before, until this one is complete. */
 const PREVIOUS = 'previous';
 
-type Context = Pick<CellContext, 'settings' | 'io' | 'interrupts'>;
+type Context = Pick<CellContext, 'settings' | 'runner' | 'io' | 'interrupts'>;
 
 /** The run is done and its loop is not: what goes on with the loop may take it. */
 export function markOfUnfinishedLoop({ directory, result, bug, unwritten }: FinishedRun): void {
@@ -76,9 +77,9 @@ export async function finishedEarlier(
 }
 
 async function isMadeOfTheSame(run: RunFile, cell: Cell, context: Context): Promise<boolean> {
-  const { settings, io, interrupts } = context;
-  const now = await chooseParts(askedOf(cell, settings), callerOf(io, interrupts));
-  if (now.driver === 'attach' || now.docker?.place === 'host') return false;
+  const { settings, runner, io, interrupts } = context;
+  const now = await runner.chooseParts?.(askedOf(cell, settings), callerOf(io, interrupts));
+  if (now === undefined || now.driver === 'attach' || now.docker?.place === 'host') return false;
   const parts = ({ driver, kernel, clock, docker, build, versions }: RunParts): unknown =>
     Object.entries({ driver, kernel, clock, docker: docker?.place, build, versions });
   return isDeepStrictEqual(parts(now), parts(run));
@@ -129,7 +130,7 @@ function move(directory: string, to: string): boolean {
     // who collects junit.xml of everything below would take it for one of now; `chaos report` makes it again
     rmSync(join(directory, 'junit.xml'), { force: true });
     mkdirSync(dirname(to), { recursive: true });
-    rmSync(to, { recursive: true, force: true });
+    removeTree(to);
     renameSync(directory, to);
     return true;
   } catch (error) {
@@ -144,7 +145,7 @@ export function finishLoop(runs: readonly FinishedRun[]): void {
     rmSync(join(directory, UNFINISHED_LOOP), { force: true });
     const previous = previousOf(resolve(directory));
     if (!isWhole(result) || !isRunDirectory(previous)) continue;
-    rmSync(previous, { recursive: true });
+    removeTree(previous);
     for (const name of tableFiles(report.run.scenario)) {
       rmSync(join(dirname(previous), name), { force: true });
     }

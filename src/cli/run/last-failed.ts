@@ -9,6 +9,7 @@ import type { RunFile } from '../../record/run-file.ts';
 import { optionValues } from '../../report/report-json.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
 import type { Cell } from '../../runner/read/cells.ts';
+import type { LabPlace } from '../../runner/read/read-lab.ts';
 import { findHistory } from '../../runner/read-history.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
 import type { Io } from '../io.ts';
@@ -36,7 +37,11 @@ interface Again {
  * `--last-failed`: what of the newest night did not pass, was never finished or could not run, each with its seed and parameters, of
  * the scenarios as they are by now. FILEs, where there are some, choose among them.
  */
-export async function failedCells(settings: RunSettings, io: Io): Promise<FailedCells> {
+export async function failedCells(
+  settings: RunSettings,
+  io: Io,
+  host?: LabPlace,
+): Promise<FailedCells> {
   refuseOthers(settings);
   const top = topOf(settings.out, true, io.cwd) ?? io.cwd;
   const { runs, notRun = [] } = exists(top) ? findHistory(top).data : { runs: [] };
@@ -80,7 +85,7 @@ export async function failedCells(settings: RunSettings, io: Io): Promise<Failed
         : `${countText(wanted.length, 'run')} again ${what}\n`,
     );
   }
-  const found = await cellsAgain(wanted, settings, io);
+  const found = await cellsAgain(wanted, settings, io, host);
   const [only, ...more] = found.cells;
   // one run would take the directory of the night for its own
   const out =
@@ -121,13 +126,14 @@ async function cellsAgain(
   again: readonly Again[],
   settings: RunSettings,
   io: Io,
+  host: LabPlace | undefined,
 ): Promise<AskedCells> {
   const cells: Cell[] = [];
   const refused: Refused[] = [];
   for (const { file, seed, set, images, asBefore } of again) {
     const { driver } = asBefore ?? settings;
     const own = { file: [file], tag: [], seed: seed ?? undefined, set, image: images, driver };
-    const found = await askedCells({ ...settings, ...own }, io);
+    const found = await askedCells({ ...settings, ...own }, io, host);
     cells.push(...found.cells.map((cell) => ({ ...cell, asBefore })));
     refused.push(...found.refused);
   }

@@ -30,12 +30,13 @@ export async function startProgress(
   run: RunFile,
   io: Io,
   { quiet, verbose }: ProgressOptions,
+  nowMs: () => number = () => performance.now(),
 ): Promise<Progress> {
   if (quiet) return { ...silent, offerResume: (resume) => resumeOnEnter(resume, silent) };
   const screen = await openScreen(io);
   if (verbose) screen.print(introduction(run));
   else screen.print(`${headLines(run).join('\n')}\n`);
-  const shown = verbose ? verboseProgress(screen) : stepProgress(run, screen);
+  const shown = verbose ? verboseProgress(screen) : stepProgress(run, screen, nowMs);
   return {
     ...shown,
     offerResume: (resume) => resumeOnEnter(resume, shown),
@@ -63,9 +64,9 @@ function resumeOnEnter(resume: () => void, { say }: Pick<Shown, 'say'>): () => v
 }
 
 /** A line for each step as it ends; in a terminal what goes on below them, elsewhere a sign of life now and then. */
-function stepProgress(run: RunFile, screen: Screen): Shown {
+function stepProgress(run: RunFile, screen: Screen, nowMs: () => number): Shown {
   const story = new RunStory(run.plan);
-  const wall = wallTimes(story);
+  const wall = wallTimes(story, nowMs);
   const draw = (): void => screen.draw(liveLines(story, wall(), screen.columns));
   const beat = screen.isLive
     ? setInterval(draw, REDRAW_MS)
@@ -98,11 +99,11 @@ function stepProgress(run: RunFile, screen: Screen): Shown {
   };
 }
 
-export function wallTimes(story: RunStory): () => WallTimes {
-  const started = performance.now();
+function wallTimes(story: RunStory, nowMs: () => number): () => WallTimes {
+  const started = nowMs();
   let ready: number | null = null;
   return () => {
-    const now = performance.now();
+    const now = nowMs();
     if (story.isReady) ready ??= now;
     return { gone: now - started, sinceReady: ready === null ? null : now - ready };
   };

@@ -1,10 +1,10 @@
-import { existsSync, renameSync, rmSync } from 'node:fs';
-import type { RunFile } from '../../record/run-file.ts';
-import type { Progress } from '../../runner/caller.ts';
+import { existsSync, renameSync } from 'node:fs';
+import { removeTree } from '../../host/remove-tree.ts';
+import type { Follow } from '../../runner/caller.ts';
 import type { Interrupts } from '../../runner/interrupts.ts';
 import { askedRun, type Cell } from '../../runner/read/cells.ts';
 import { shortPath } from '../../runner/run-directory.ts';
-import { run, type AskedRun, type FinishedRun } from '../../runner/run.ts';
+import { isSpoiled, type AskedRun, type FinishedRun, type Runner } from '../../runner/run.ts';
 import type { Io } from '../io.ts';
 import { callerOf } from '../process-signals.ts';
 import { startProgress } from './progress.ts';
@@ -13,10 +13,11 @@ import type { RunsBoard } from './runs-board.ts';
 
 export interface CellContext {
   readonly settings: RunSettings;
+  readonly runner: Runner;
   readonly io: Io;
   readonly interrupts: Interrupts;
   /** when the command began */
-  readonly invokedAt: Date;
+  readonly invokedAt: string;
   /** its directory; undefined: a new one under reports/ */
   readonly out: string | undefined;
   /** of several runs: where all of them are shown; undefined: this one is shown alone */
@@ -25,25 +26,28 @@ export interface CellContext {
 
 /** Run one cell; again when the host spoiled it and `--retry-stalled` allows. */
 export async function runCell(cell: Cell, context: CellContext): Promise<FinishedRun> {
-  const { settings, io, interrupts, invokedAt, board } = context;
+  const { settings, runner, io, interrupts, invokedAt, board } = context;
   let { out } = context;
-  const follow = (prepared: RunFile): Promise<Progress> =>
+  const follow: Follow = (prepared, nowMs) =>
     board === undefined
-      ? startProgress(prepared, io, settings)
+      ? startProgress(prepared, io, settings, nowMs)
       : Promise.resolve(board.follow(cell.label, prepared));
   for (let retry = 1; ; retry++) {
     const asked = { ...askedOf(cell, settings), invokedAt };
-    const finished = await run(asked, callerOf(io, interrupts), out, follow);
-    const { outcome, host } = finished.result;
-    const spoiled = outcome === 'inconclusive' && host.outcome === 'spoiled';
-    if (!spoiled || retry > settings['retry-stalled'] || interrupts.seen !== undefined) {
+    const finished = await runner.run(asked, callerOf(io, interrupts), out, follow);
+    const { host } = finished.result;
+    if (
+      !isSpoiled(finished) ||
+      retry > settings['retry-stalled'] ||
+      interrupts.seen !== undefined
+    ) {
       return finished;
     }
     // the next one takes its place
     out ??= shortPath(finished.directory, io.cwd);
     const kept = `${out}-stalled-${retry.toString()}`;
     // one of an earlier loop may be there
-    rmSync(kept, { recursive: true, force: true });
+    removeTree(kept);
     if (existsSync(out)) renameSync(out, kept);
     io.err(`${cell.label}: the host spoiled this run (${host.problems.join('; ')})\n`);
     io.err(

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError, messageOf } from '../../errors.ts';
 import { headline } from '../../report/terminal.ts';
 import { visibleTexts } from '../../report/visible-texts.ts';
 import { combineExitCodes, EXIT, exitCodeOfOutcome } from '../exit-code.ts';
@@ -12,7 +12,7 @@ import type { ProcessSignals } from '../process-signals.ts';
 import { runCell, type CellContext } from './run-cell.ts';
 import { compressEvents } from '../../runner/compress-log.ts';
 import { reportPathOf, shortPath } from '../../runner/run-directory.ts';
-import type { FinishedRun } from '../../runner/run.ts';
+import type { FinishedRun, Runner } from '../../runner/run.ts';
 import type { RunSettings } from './run-settings.ts';
 import { openRunsBoard, type RunsBoard } from './runs-board.ts';
 import { startOrder } from './runs-at-once.ts';
@@ -32,15 +32,19 @@ export interface CellOutcome {
 
 export interface CellsContext {
   readonly settings: RunSettings;
+  readonly runner: Runner;
   readonly io: Io;
   readonly interrupts: ProcessSignals;
   /** when the command began: what all its runs have in common */
-  readonly invokedAt: Date;
+  readonly invokedAt: string;
   /** runs at once */
   readonly jobs: number;
   /** of several runs: the directory that those of each are in */
   readonly parent: string | undefined;
 }
+
+/** Of all runs that a lost connection has taken; why is said once. */
+const LOST = 'no result';
 
 /** A plain loop over the cells, `jobs` at a time; an interrupt ends it after the runs at hand. */
 export async function runCells(
@@ -54,10 +58,7 @@ export async function runCells(
   const kept = isRestart ? await keepAndSetAside(cells, parent, asked) : undefined;
   // what goes on is one night
   const invokedAt = [...(kept?.values() ?? [])][0]?.report.run.invokedAt;
-  const context = {
-    ...asked,
-    ...(invokedAt !== undefined && { invokedAt: new Date(invokedAt) }),
-  };
+  const context = { ...asked, invokedAt: invokedAt ?? asked.invokedAt };
   using board = await boardFor(cells, context);
   const each = { ...context, board, io: board?.io ?? context.io };
   const waiting = startOrder(cells, context.jobs).values();
@@ -69,7 +70,11 @@ export async function runCells(
     }
   };
   await Promise.all(Array.from({ length: context.jobs }, worker));
-  if (parent !== undefined && context.interrupts.seen === undefined) {
+  const { lost, isDetached } = context.runner;
+  // what has not been fetched has not failed
+  if (isDetached === true) lost?.throwIfAborted();
+  else if (outcomes.some(({ note }) => note === LOST)) sayError(lost?.reason, each.io);
+  if (parent !== undefined && context.interrupts.seen === undefined && lost?.aborted !== true) {
     finishLoop(outcomes.flatMap(({ finished }) => finished ?? []));
   }
   return outcomes;
@@ -121,7 +126,7 @@ async function runOrKeep(
   kept: FinishedRun | undefined,
   context: CellsContext & Pick<CellContext, 'board'>,
 ): Promise<CellOutcome> {
-  const { settings, io, interrupts, invokedAt, parent, board } = context;
+  const { settings, runner, io, interrupts, invokedAt, parent, board } = context;
   const isLoop = parent !== undefined;
   const out = isLoop ? join(parent, cell.name) : settings.out;
   const interrupted = (): CellOutcome | undefined =>
@@ -136,7 +141,15 @@ async function runOrKeep(
     return { cell, code: codeOf(kept, context), finished: kept, note, kept: note };
   }
   try {
-    const finished = await runCell(cell, { settings, io, interrupts, invokedAt, out, board });
+    const finished = await runCell(cell, {
+      settings,
+      runner,
+      io,
+      interrupts,
+      invokedAt,
+      out,
+      board,
+    });
     if (isLoop) markOfUnfinishedLoop(finished);
     say(finished, cell, context);
     if (isLoop) await compressEvents(finished.directory);
@@ -147,6 +160,10 @@ async function runOrKeep(
   } catch (error) {
     const meanwhile = interrupted();
     if (meanwhile !== undefined) return meanwhile;
+    if (runner.lost?.aborted === true) {
+      const said = messageOf(runner.lost.reason);
+      return { cell, code: EXIT.cannotRunHere, said, finished: undefined, note: LOST };
+    }
     if (isLoop) io.err(`${cell.label}:\n`);
     return { cell, ...sayAndKeep(error, io), finished: undefined, note: 'did not run' };
   }

@@ -20,6 +20,7 @@ export interface RunSettings extends DockerAsked {
   readonly summary?: string | undefined;
   readonly keep?: number | undefined;
   readonly 'last-failed': boolean;
+  readonly detach: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
   readonly verbose: boolean;
@@ -112,6 +113,10 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
     about: 'run again, up to N times, what the host spoiled (a fail is never retried)',
   },
   jobs: { type: 'string', value: 'N', about: 'runs at once (default: one per core)' },
+  detach: {
+    type: 'boolean',
+    about: '--on: leave the runs to the lab host; chaos attach comes back to them',
+  },
 };
 
 const wholeNumber = z
@@ -126,7 +131,7 @@ export const assignment: z.ZodType<string> = z
   .regex(/^[^=\s]+=/, 'NAME=VALUE is expected');
 
 export const settingsSchema: z.ZodType<RunSettings> = z.object({
-  file: z.array(z.string()),
+  file: z.array(z.string()).default([]),
   seed: wholeNumber.optional(),
   seeds: z.string().optional(),
   set: z.array(assignment).default([]),
@@ -144,6 +149,7 @@ export const settingsSchema: z.ZodType<RunSettings> = z.object({
   summary: z.string().optional(),
   keep: wholeNumber.pipe(z.number().min(1, 'at least 1')).optional(),
   'last-failed': z.boolean().default(false),
+  detach: z.boolean().default(false),
   json: z.boolean().default(false),
   quiet: z.boolean().default(false),
   verbose: z.boolean().default(false),

@@ -1,17 +1,13 @@
-import { availableParallelism } from 'node:os';
-import { limitsHere } from '../../kernel/limits.ts';
 import { labSizeOf, largest } from '../../runner/lab-size.ts';
 import type { Cell } from '../../runner/read/cells.ts';
+import { SPARE_MB, type Machine } from '../../runner/turns.ts';
 import type { RunSettings } from './run-settings.ts';
-
-/** A run beside others leaves them room: what its nodes write is in memory too. */
-const SPARE_MB = 256;
 
 /** `--jobs`; otherwise a run per core, as far as there is memory for them. */
 export function runsAtOnce(
   cells: readonly Pick<Cell, 'inputs'>[],
   settings: Pick<RunSettings, 'jobs' | 'pause-at'>,
-  machine: { readonly cores: number; readonly freeMb: number } = machineNow(),
+  machine: Machine,
 ): number {
   // a lab that runs already is one for all, and so is the person at the keyboard
   const isShared =
@@ -21,11 +17,6 @@ export function runsAtOnce(
   const fitting = Math.min(machine.cores, Math.floor(machine.freeMb / (memoryMb + SPARE_MB)));
   const jobs = settings.jobs ?? (isShared ? 1 : Math.max(1, fitting));
   return Math.min(jobs, cells.length);
-}
-
-function machineNow(): { readonly cores: number; readonly freeMb: number } {
-  const { machineMemoryMb, groupMemoryMb } = limitsHere();
-  return { cores: availableParallelism(), freeMb: Math.min(machineMemoryMb, groupMemoryMb) };
 }
 
 /**

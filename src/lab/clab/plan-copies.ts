@@ -17,12 +17,17 @@ export function planCopies(topology: Topology): PlannedCopies {
   for (const { source } of topology.nodes.flatMap((node) => node.binds)) {
     if (!places.has(source)) places.set(source, `lab/${String(places.size)}/${basename(source)}`);
   }
-  const nodes = topology.nodes.map((node) => ({
-    ...node,
-    binds: node.binds.map((bind) => ({ ...bind, source: places.get(bind.source) ?? bind.source })),
-  }));
   return {
-    topology: { ...topology, nodes },
+    topology: withSources(topology, (source) => places.get(source) ?? source),
     copies: [...places].map(([from, to]) => ({ from, to })),
   };
+}
+
+/** The same lab with what it binds in other places. */
+export function withSources(topology: Topology, placeOf: (source: string) => string): Topology {
+  const nodes = topology.nodes.map((node) => ({
+    ...node,
+    binds: node.binds.map((bind) => ({ ...bind, source: placeOf(bind.source) })),
+  }));
+  return { ...topology, nodes };
 }

@@ -1,17 +1,10 @@
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { closeSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
 import { isShortage } from '../../host/absent.ts';
-import { tryLock } from '../../host/file-lock.ts';
+import { isLocked, takeLockFile } from '../../host/file-lock.ts';
 import { makeOwnDirectory, namesOfOurs } from '../../host/ownership.ts';
+import { removeTree } from '../../host/remove-tree.ts';
 import { placeOfUser } from '../../host/runtime-directory.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { nearName } from '../../scenario/near-name.ts';
@@ -87,22 +80,12 @@ function lockOf(directory: string): string {
  * look and to take are one step.
  */
 export function takeLabName(directory: string): number | undefined {
-  const path = lockOf(directory);
-  for (;;) {
-    const fd = openSync(path, 'a');
-    if (tryLock(fd) === 'taken') {
-      closeSync(fd);
-      return undefined;
-    }
-    // whoever had it may have removed it meanwhile
-    if (statSync(path, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino) return fd;
-    closeSync(fd);
-  }
+  return takeLockFile(lockOf(directory));
 }
 
 /** What a lab has outside of its processes goes: by who holds it, or once nobody does. */
 export function removeLab(directory: string): void {
-  rmSync(directory, { recursive: true, force: true });
+  removeTree(directory);
   rmSync(lockOf(directory), { force: true });
 }
 
@@ -113,16 +96,6 @@ export function removeStale(directory: string): boolean {
   removeLab(directory);
   closeSync(lock);
   return true;
-}
-
-function isLocked(path: string): boolean {
-  if (!existsSync(path)) return false;
-  const fd = openSync(path, 'r');
-  try {
-    return tryLock(fd) === 'taken';
-  } finally {
-    closeSync(fd);
-  }
 }
 
 /** The lab that a user means: by name, or the only one there is. */

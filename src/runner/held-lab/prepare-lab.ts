@@ -1,9 +1,9 @@
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
+import { removeTree } from '../../host/remove-tree.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { Caller } from '../caller.ts';
+import type { Caller, Home } from '../caller.ts';
 import { prepareDocker } from '../docker/run-docker.ts';
 import type { AskedPlace } from '../driver.ts';
 import { fillRunDirectory, type PreparedRun } from '../fill-run-directory.ts';
@@ -20,6 +20,7 @@ export interface AskedLab extends Omit<AskedPlace, 'clock'> {
   readonly name: string;
   /** as the user named it: a lab file or a scenario */
   readonly file: string;
+  readonly home?: Home;
 }
 
 /** A lab without a scenario: a run that stops where its lab is up. This has its first steps, `holdLab` the others. */
@@ -33,14 +34,14 @@ export async function prepareLab(
       hint: 'containerlab inspect',
     });
   }
-  const { name, file, driver, docker, kernel } = asked;
+  const { name, file, driver, docker, kernel, home } = asked;
+  const command = ['chaos', 'lab', 'up', file, '--driver', driver];
   const parts = await chooseParts(
     {
       ...{ name, plan: planOfLab(topology), scenarioText: '', labText: text },
-      ...{ noFaults: true, pauseAt: null },
+      ...{ noFaults: true, pauseAt: null, command, home },
       // people work with it in their own time
       place: { driver, docker, kernel, clock: 'real' },
-      commandFor: () => ['chaos', 'lab', 'up', file, '--driver', driver],
     },
     caller,
   );
@@ -51,9 +52,9 @@ export async function prepareLab(
       hint: `chaos lab down ${name}, or another --name`,
     });
   }
-  rmSync(path, { recursive: true, force: true });
+  removeTree(path);
   const startedAt = new Date().toISOString();
-  const prepared = fillRunDirectory(path, { ...parts, id: name, startedAt });
+  const prepared = fillRunDirectory(path, { ...parts, command, id: name, startedAt }, home?.links);
   if (parts.kernel === 'embedded') caller.say(`kernel: embedded: ${parts.why}`);
   if (parts.docker) caller.say(`docker: ${parts.docker.why}`);
   prepareDocker(prepared, caller.environment);

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
+import { nameWith, packagesBeside } from '../../image/added-packages.ts';
 import { ensureTrees } from '../../image/ensure.ts';
 import type { StoreOptions } from '../../image/in-store.ts';
 import { holdLayers } from '../../image/in-use.ts';
@@ -13,7 +14,7 @@ import type { ImageTree, LabImages } from '../../image/tree.ts';
 import type { SandboxOptions } from '../../kernel/sandbox.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import type { Caller } from '../caller.ts';
+import type { Caller, Home } from '../caller.ts';
 import { withAddedPackages, type NodeTree } from './added-packages.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -22,14 +23,14 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const ENGINE_RELEASE = 'bookworm';
 
 /**
- * The file trees of a lab's nodes, those of an earlier run (`then`) where they are still here: what is missing is made first,
+ * The file trees of a lab's nodes, those of an earlier run (`repeats`) where they are still here: what is missing is made first,
  * unless the user has enough of it. undefined: its driver has images of its own.
  */
 export async function readyImages(
   topology: Topology,
   { driver, kernel }: Pick<RunFile, 'driver' | 'kernel'>,
   { environment, interrupts, say }: Caller,
-  then?: Pick<RunFile, 'images'>,
+  { repeats: then, home }: { readonly repeats?: RunFile; readonly home?: Home | undefined },
 ): Promise<LabImages | undefined> {
   if (driver === 'containerlab' || driver === 'attach') return undefined;
   const trees = Object.values(then?.images?.trees ?? {});
@@ -38,7 +39,8 @@ export async function readyImages(
   if (then?.images && trees.every(({ layers }) => layers.every(isHere))) return then.images;
   const progress = (line: string): void => say(`images: ${line}`);
   const options = { environment, progress, signal: interrupts.signal, seenBy: kernel };
-  return imagesOf(topology, options, then && lockOfTrees(trees));
+  const lock = then ? lockOfTrees(trees) : home && { file: undefined, packages: home.packages };
+  return imagesOf(topology, options, lock);
 }
 
 /**
@@ -91,6 +93,22 @@ export async function treesOfNodes(
       });
     }
     return { node, tree };
+  });
+}
+
+/** Does a run of the lab take it: for a node, with or without its packages, or for the engine? */
+export function isTreeOf({ nodes }: Topology, tree: ImageTree): boolean {
+  if (tree.release === ENGINE_RELEASE && [BASE, ENGINE].includes(tree.name)) return true;
+  return nodes.some((node) => {
+    const own = ownImageOf(node, ownVersion);
+    if (own === undefined) {
+      return (
+        tree.release === '' && canonicalReference(tree.name) === canonicalReference(node.image)
+      );
+    }
+    const packages = packagesBeside(own.name, node.packages ?? []);
+    const names = [own.name, nameWith({ below: { ...tree, name: own.name }, packages })];
+    return tree.release === own.release && names.includes(tree.name);
   });
 }
 

@@ -2,7 +2,7 @@ import type { Scenario } from '../../scenario/read-scenario.ts';
 import { expandSweep, type SweepCell, type SweepOptions } from '../../scenario/sweep.ts';
 import type { AskedPlace } from '../driver.ts';
 import type { AskedRun } from '../run.ts';
-import { planOf, type PlanFromFiles, type PlanInputs } from './read-plan.ts';
+import { planOf, type PlanFromFiles, type LabInputs } from './read-plan.ts';
 
 /** One run of many: a scenario with a seed and parameters. */
 export interface Cell {
@@ -10,7 +10,9 @@ export interface Cell {
   readonly label: string;
   /** names its directory: `flaky-wan-loss=30%-3` */
   readonly name: string;
-  readonly inputs: PlanFromFiles;
+  readonly inputs: Omit<PlanFromFiles, 'scenario'> & {
+    readonly scenario: Pick<Scenario, 'file' | 'text'>;
+  };
   /** parameters of this cell, `--set` and sweep together */
   readonly set: Readonly<Record<string, string>>;
   /** `--image` */
@@ -23,11 +25,11 @@ export interface Cell {
 /** The runs that a scenario is asked for; every one is planned before the first starts. */
 export async function cellsOf(
   scenario: Scenario,
-  { driver, images, ...sweep }: SweepOptions & Pick<PlanInputs, 'driver' | 'images'>,
+  { driver, images, host, ...sweep }: SweepOptions & LabInputs,
 ): Promise<Cell[]> {
   const cells: Cell[] = [];
   for (const one of expandSweep(scenario, sweep)) {
-    cells.push(await cellOf(scenario, one, { driver, images }));
+    cells.push(await cellOf(scenario, one, { driver, images, host }));
   }
   return cells;
 }
@@ -53,14 +55,14 @@ export function withOwnNames(cells: readonly Cell[]): readonly Cell[] {
 export async function cellOf(
   scenario: Scenario,
   { params: set, values, seed }: SweepCell,
-  { driver, images = {} }: Pick<PlanInputs, 'driver' | 'images'>,
+  { driver, images = {}, host }: LabInputs,
 ): Promise<Cell> {
   const assigned = Object.entries(set).map(([name, value]) => `${name}=${value}`);
   const variant = assigned.length === 0 ? '' : `[${assigned.join(',')}]`;
   return {
     label: `${scenario.data.name}${variant} seed ${seed}`,
     name: [scenario.data.name, ...assigned.map(fileName), seed].join('-'),
-    inputs: await planOf(scenario, { driver, images, set: values, seed }),
+    inputs: await planOf(scenario, { driver, images, host, set: values, seed }),
     ...{ set, images },
   };
 }
@@ -80,15 +82,10 @@ export function askedRun(
     Object.entries(values).flatMap(([key, value]) => [option, `${key}=${value}`]);
   return {
     ...{ name, plan, scenarioText: scenario.text, labText, place, noFaults, pauseAt },
-    // with everything that was chosen spelled out
-    commandFor: ({ kernel, clock, docker }) => [
+    command: [
       ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
       ...options('--set', set),
       ...options('--image', images),
-      ...['--kernel', kernel, '--clock', clock],
-      ...(place.driver === 'netns' ? [] : ['--driver', place.driver]),
-      ...(docker === null ? [] : ['--docker', docker.place === 'host' ? 'host' : 'own']),
-      ...(noFaults ? ['--no-faults'] : []),
     ],
   };
 }

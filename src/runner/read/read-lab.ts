@@ -9,6 +9,8 @@ import { ownVersion, pulledImages } from '../../image/known-images.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
 import { packageNames } from '../../image/package-names.ts';
 import { ownImageOf, versionNotices } from '../../image/resolve.ts';
+import { storedTrees } from '../../image/store.ts';
+import type { ImageTree } from '../../image/tree.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { boundNotices } from '../bound/bound-texts.ts';
@@ -20,6 +22,12 @@ import { readTemplateVariables } from './template-variables.ts';
 export interface LabText {
   readonly text: string;
   readonly topology: Topology;
+}
+
+/** What the reading of a lab has to know of the machine that it is to run on. */
+export interface LabPlace {
+  readonly trees: readonly ImageTree[];
+  readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LabText>;
 }
 
 /** The text of a file that a user named; `what` says in the error what was looked for. */
@@ -57,6 +65,7 @@ export function readLab(
   environment: Readonly<Record<string, string>>,
   driver = 'netns',
   images: Readonly<Record<string, string>> = {},
+  host?: LabPlace,
 ): LabText {
   const text = readUserFile(path, 'the lab file');
   const map = new ImageMap(images);
@@ -67,7 +76,7 @@ export function readLab(
     foreignImages: driver === 'containerlab',
     mapImage: map.map,
     ...(driver !== 'containerlab' && {
-      isPulled: pulledImages(process.env),
+      isPulled: pulledImages(host?.trees ?? storedTrees(process.env)),
     }),
     readFile: readTextFileIfAny,
     packageNames: (node) => {

@@ -5,15 +5,20 @@ import type { Plan } from '../../plan/plan.ts';
 import { labEnvironment, labImages } from '../../scenario/lab-environment.ts';
 import { resolveParams, type SetParams } from '../../scenario/params.ts';
 import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
-import { readLab, readUserFile, type LabText } from './read-lab.ts';
+import { readLab, readUserFile, type LabPlace, type LabText } from './read-lab.ts';
 import { checkFaultServices } from '../check-faults.ts';
 import { machinePrograms } from '../bound/service-notices.ts';
 
 export const DEFAULT_SEED = 1;
 
-export interface PlanInputs {
+export interface PlanInputs extends LabInputs {
   readonly seed?: number | undefined;
   readonly set?: SetParams;
+}
+
+export interface LabInputs {
+  /** default: this machine */
+  readonly host?: LabPlace | undefined;
   /** default: netns */
   readonly driver?: string | undefined;
   /** `--image`: over those of the scenario */
@@ -63,18 +68,19 @@ function readBeside({ file }: Scenario, name: string): { path: string; text: str
 /** The lab of a scenario; a lab file that is not there is a problem at its place in the scenario. */
 export async function readLabOf(
   scenario: Scenario,
-  { set = {}, driver, images }: PlanInputs,
+  { set = {}, driver, images, host }: PlanInputs,
 ): Promise<LabText> {
   const environment = labEnvironment(scenario, set);
   const { file, lab } = scenario;
   if (lab.type === 'attach') {
+    if (host !== undefined) return host.readRunningLab(lab.name, environment);
     // only such a lab is looked at: Docker, and its containers' interfaces
     const { readRunningLab } = await import('./read-running-lab.ts');
     return readRunningLab(lab.name, environment);
   }
   const path = isAbsolute(lab.file) ? lab.file : join(dirname(file), lab.file);
   try {
-    return readLab(path, environment, driver, { ...labImages(scenario, set), ...images });
+    return readLab(path, environment, driver, { ...labImages(scenario, set), ...images }, host);
   } catch (error) {
     if (!(error instanceof ChaosError && error.code === 'not-found')) throw error;
     const at = typeof scenario.data.lab === 'string' ? ['lab'] : ['lab', 'file'];

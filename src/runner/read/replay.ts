@@ -4,6 +4,7 @@ import type { RunFile } from '../../record/run-file.ts';
 import { eventsFileOf } from '../read-log-file.ts';
 import { readRunFile } from '../run-directory.ts';
 import type { AskedRun } from '../run.ts';
+import { withSources } from '../../lab/clab/plan-copies.ts';
 
 /**
  * The run of a directory once more, from what that holds: nothing is read from where the scenario was.
@@ -14,16 +15,13 @@ export function readReplay(directory: string): AskedRun & { readonly repeats: Ru
   checkRepeatable(repeats, directory);
   const { plan, scenarioText, labText, noFaults, pauseAt, driver, kernel, clock } = repeats;
   const root = resolve(directory);
-  const nodes = plan.topology.nodes.map((node) => ({
-    ...node,
-    binds: node.binds.map((bind) => ({ ...bind, source: join(root, bind.source) })),
-  }));
+  const topology = withSources(plan.topology, (source) => join(root, source));
   return {
     ...{ repeats, scenarioText, labText, noFaults, pauseAt },
     name: `replay-${plan.name}-${String(plan.seed)}`,
-    plan: { ...plan, topology: { ...plan.topology, nodes } },
+    plan: { ...plan, topology },
     place: { driver, kernel, clock, docker: 'auto' },
-    commandFor: () => repeats.command,
+    command: repeats.command,
   };
 }
 

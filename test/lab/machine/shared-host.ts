@@ -1,4 +1,4 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,6 +20,13 @@ export interface Ended {
   readonly err: string;
 }
 
+export interface Begun {
+  readonly child: ChildProcess;
+  readonly ended: Promise<Ended>;
+  /** until it has; fails when it ends without */
+  says(pattern: RegExp): Promise<void>;
+}
+
 /** Where its directories are inside of it. */
 const CHAOS = '/mnt';
 export const SHARED = '/srv/shared';
@@ -32,7 +39,8 @@ export class SharedHost {
   readonly #directory: string;
   readonly #holder: ChildProcess;
 
-  static async start(users: readonly User[]): Promise<SharedHost> {
+  /** @param hasOwnNetwork nothing but a loopback, which is down */
+  static async start(users: readonly User[], { hasOwnNetwork = false } = {}): Promise<SharedHost> {
     const directory = mkdtempSync(join(tmpdir(), 'shared-host-'));
     mkdirSync(join(directory, 'shared'));
     for (const { name, id } of users) {
@@ -62,7 +70,17 @@ export class SharedHost {
       'echo up',
       'exec sleep infinity',
     ].join(' && ');
-    const argv = ['--mount', '--propagation', 'private', '--', 'sh', '-c', script, 'sh'];
+    const argv = [
+      ...(hasOwnNetwork ? ['--net'] : []),
+      '--mount',
+      '--propagation',
+      'private',
+      '--',
+      'sh',
+      '-c',
+      script,
+      'sh',
+    ];
     const holder = spawn('unshare', [...argv, checkout, directory], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
@@ -86,6 +104,20 @@ export class SharedHost {
     argv: readonly string[],
     environment: Readonly<Record<string, string>> = {},
   ): Promise<Ended> {
+    return this.begin(user, argv, environment).ended;
+  }
+
+  /** Where a path of it is for this process. */
+  path(inside: string): string {
+    return `/proc/${String(this.#holder.pid)}/root${inside}`;
+  }
+
+  /** In a process group of its own, as from a shell. */
+  begin(
+    user: User,
+    argv: readonly string[],
+    environment: Readonly<Record<string, string>> = {},
+  ): Begun {
     const { name, id } = user;
     const home = `/srv/${name}`;
     const env = {
@@ -93,15 +125,29 @@ export class SharedHost {
       ...(user.hasRuntimeDirectory && { XDG_RUNTIME_DIR: `${home}/run` }),
       ...environment,
     };
-    const enter = ['--mount', `--target=${String(this.#holder.pid)}`, `--wdns=${SHARED}`, '--'];
+    const enter = [
+      '--mount',
+      '--net',
+      `--target=${String(this.#holder.pid)}`,
+      `--wdns=${SHARED}`,
+      '--',
+    ];
     const drop = ['setpriv', `--reuid=${String(id)}`, `--regid=${String(id)}`, '--clear-groups'];
-    return new Promise((resolve) => {
-      const words = [...enter, ...drop, '--', ...argv];
-      execFile('nsenter', words, { env, maxBuffer: 1 << 26 }, (error, out, err) => {
-        const code = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
-        resolve({ code, out, err });
+    const child = spawn('nsenter', [...enter, ...drop, '--', ...argv], { env, detached: true });
+    const said = { out: '', err: '' };
+    child.stdout.setEncoding('utf8').on('data', (text) => (said.out += text));
+    child.stderr.setEncoding('utf8').on('data', (text) => (said.err += text));
+    const ended = once(child, 'close').then(([code]) => ({ code: code ?? -1, ...said }));
+    const says = (pattern: RegExp) =>
+      new Promise<void>((resolve, reject) => {
+        const look = () => pattern.test(said.out + said.err) && resolve();
+        for (const stream of [child.stdout, child.stderr]) stream.on('data', look);
+        look();
+        void ended.then(() =>
+          reject(new Error(`ended without ${pattern}: ${said.out}${said.err}`)),
+        );
       });
-    });
+    return { child, ended, says };
   }
 
   async remove(): Promise<void> {

@@ -1,0 +1,102 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import { countText } from '../../check/words.ts';
+import { ChaosError } from '../../errors.ts';
+import type { JobRun } from '../../remote/calls.ts';
+import type { Connection } from '../../remote/home/connection.ts';
+import { DetachedJob } from '../../remote/home/detached-job.ts';
+import type { Cell } from '../../runner/read/cells.ts';
+import { defineCommand, type Command } from '../command.ts';
+import type { Io } from '../io.ts';
+import { RESULT_OPTIONS, type CellNote } from '../run/detach.ts';
+import type { Refused } from '../run/not-run.ts';
+import { runAsked } from '../run/run-asked.ts';
+import { runOptions, settingsSchema, type RunSettings } from '../run/run-settings.ts';
+import { prepareSummary } from '../run/summary-of-all.ts';
+import { prepareJunit } from '../run/tell-outcomes.ts';
+
+const schema = z.intersection(
+  settingsSchema,
+  z.object({ id: z.string().optional(), on: z.string({ error: 'the lab host is missing' }) }),
+);
+
+export const command: Command = defineCommand({
+  name: 'attach',
+  about: 'come back to runs that were detached on a lab host, and fetch them',
+  positionals: [
+    {
+      name: 'id',
+      about: 'as chaos run --detach has printed it (default: the only one)',
+      required: false,
+    },
+  ],
+  options: Object.fromEntries(
+    [...RESULT_OPTIONS, 'quiet'].map((name) => [name, runOptions[name]!]),
+  ),
+  examples: [['chaos attach --on user@labhost', 'progress, reports and exit code of chaos run']],
+  schema,
+  onLabHost: 'parts',
+  prepare(settings, io) {
+    if (settings.junit !== undefined) prepareJunit(settings.junit);
+    prepareSummary(settings, io);
+  },
+  run: async (args, io, host) =>
+    attach(await DetachedJob.find(host!, args.id), host!.connection, args, io),
+});
+
+async function attach(
+  detached: DetachedJob,
+  connection: Connection,
+  given: RunSettings,
+  io: Io,
+): Promise<number> {
+  const { id, atOnce, retries, note } = detached.job;
+  const cells = detached.runs.map(cellOf);
+  // the same place each time: what is fetched twice is there once
+  const settings = {
+    ...given,
+    out: given.out ?? join('reports', id),
+    jobs: atOnce,
+    'retry-stalled': retries,
+  };
+  const again = `chaos attach ${id}${connection.on}`;
+  using _keys = listenToKeys(connection, id);
+  if (!settings.quiet) {
+    io.err(
+      `${id}: ${countText(cells.length, 'run')} on ${connection.name}. Ctrl-C ends it, Ctrl-\\ lets it go on\n`,
+    );
+  }
+  try {
+    const code = await runAsked(
+      { cells, refused: note as readonly Refused[], settings },
+      detached,
+      io,
+    );
+    // the verdict stands, whatever becomes of the connection now
+    const isForgotten = await connection.ask('forget', id).catch(() => false);
+    if (!isForgotten) io.err(`not all of it is fetched: ${again}\n`);
+    return code;
+  } catch (error) {
+    if (!(error instanceof ChaosError) || error !== connection.lost.reason) throw error;
+    throw new ChaosError(error.code, error.message, { hint: `it goes on there: ${again}` });
+  }
+}
+
+/** Ctrl-C reaches the runs, as it does without `--detach`; whatever else ends this command leaves them alone. */
+function listenToKeys(connection: Connection, id: string): Disposable {
+  // a lost connection is told by the runs
+  const stop = (): void => void connection.ask('stop', id).catch(() => undefined);
+  const leave = (): void => connection.hangUp(new ChaosError('interrupted', `left ${id}`));
+  const handlers = Object.entries({ SIGINT: stop, SIGQUIT: leave, SIGHUP: leave, SIGTERM: leave });
+  for (const [signal, handler] of handlers) process.on(signal, handler);
+  return {
+    [Symbol.dispose]() {
+      for (const [signal, handler] of handlers) process.off(signal, handler);
+    },
+  };
+}
+
+function cellOf({ asked: { name, plan, scenarioText, labText }, note }: JobRun): Cell {
+  const scenario = { file: plan.file, text: scenarioText };
+  return { ...(note as CellNote), name, inputs: { plan, labText, scenario } };
+}

@@ -1,0 +1,78 @@
+import { countText } from '../../check/words.ts';
+import { ChaosError } from '../../errors.ts';
+import type { LabHost } from '../../remote/home/lab-host.ts';
+import { withOwnNames, type Cell } from '../../runner/read/cells.ts';
+import { timeForName } from '../../runner/run-directory.ts';
+import { combineExitCodes, EXIT } from '../exit-code.ts';
+import type { Io } from '../io.ts';
+import { callerOf, ProcessSignals } from '../process-signals.ts';
+import type { FailedCells } from './last-failed.ts';
+import { askedOf } from './run-cell.ts';
+import type { RunSettings } from './run-settings.ts';
+import { runsAtOnce, startOrder } from './runs-at-once.ts';
+
+/** About results, and so for whoever fetches them: no lab host says which files are written or removed here. */
+export const RESULT_OPTIONS = [
+  'out',
+  'junit',
+  'summary',
+  'keep',
+  'json',
+  'verbose',
+  'allow-inconclusive',
+] as const;
+
+/** What of a cell is not in the run that it asks for. */
+export type CellNote = Pick<Cell, 'label' | 'set' | 'images'>;
+
+export function checkDetach(settings: RunSettings): void {
+  if (settings['pause-at'] !== undefined) {
+    throw new ChaosError('usage', '--detach and --pause-at exclude each other');
+  }
+  const option = RESULT_OPTIONS.find(
+    (name) => settings[name] !== undefined && settings[name] !== false,
+  );
+  if (option === undefined) return;
+  throw new ChaosError('usage', `--${option} is about results, which --detach does not wait for`, {
+    hint: `give --${option} to chaos attach`,
+  });
+}
+
+/** Leave runs to the lab host, and print by what they are found again. */
+export async function detach(
+  { cells: asked, refused, settings }: FailedCells,
+  host: LabHost,
+  io: Io,
+): Promise<number> {
+  const cells = withOwnNames(asked);
+  const { connection, reports } = host;
+  const now = new Date();
+  const atOnce = runsAtOnce(cells, settings, host.machine());
+  using signals = new ProcessSignals();
+  using channel = connection.open('detach', {
+    id: [timeForName(now), ...(cells.length === 1 ? cells.map(({ name }) => name) : [])].join('-'),
+    reports,
+    order: startOrder(cells, atOnce),
+    atOnce,
+    retries: settings['retry-stalled'],
+    note: refused,
+  });
+  for (const cell of cells) {
+    const { label, set, images } = cell;
+    const run = await host.sendRun(
+      { ...askedOf(cell, settings), invokedAt: now.toISOString() },
+      callerOf(io, signals),
+    );
+    signals.signal.throwIfAborted();
+    channel.send({ asked: run, note: { label, set, images } satisfies CellNote });
+    await channel.drained();
+  }
+  const id = await channel.next();
+  io.out(`${id}\n`);
+  if (!settings.quiet) {
+    io.err(
+      `${countText(cells.length, 'run')} left to ${connection.name}; for progress and the verdict:\n  chaos attach ${id}${connection.on}\n`,
+    );
+  }
+  return combineExitCodes([EXIT.pass, ...refused.map(({ code }) => code)]);
+}

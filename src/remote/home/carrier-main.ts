@@ -1,0 +1,45 @@
+import { ChaosError } from '../../errors.ts';
+import { relayWithHeartbeat } from '../heartbeat.ts';
+import { sentError, type SentError } from '../sent-error.ts';
+import { startFarEnd, type ConnectOptions } from './start-far-end.ts';
+
+/** What the carrier tells the command, beside the messages that it carries. */
+export type CarrierNews =
+  | { readonly type: 'line'; readonly text: string }
+  | { readonly type: 'connected'; readonly about: string }
+  | { readonly type: 'ended'; readonly error: SentError };
+
+/** The program that holds the connection at home, between its standard streams and the lab host. Gives why that has ended. */
+async function carry(options: ConnectOptions): Promise<ChaosError> {
+  const { name, timeoutMs } = options;
+  const say = (text: string): void =>
+    void process.send?.({ type: 'line', text } satisfies CarrierNews);
+  const { command, about } = await startFarEnd(options, say);
+  command.errors.on('data', (text: string) =>
+    say(`${name}: ${text.replaceAll('\r', '').trimEnd()}`),
+  );
+  process.send?.({ type: 'connected', about } satisfies CarrierNews);
+  process.stdin.on('end', () => command.output.end());
+  const end = await relayWithHeartbeat(
+    command,
+    { input: process.stdin, output: process.stdout },
+    timeoutMs,
+  );
+  const why = end === 'silent' ? `no heartbeat for ${timeoutMs / 1000} s` : 'it was closed';
+  return new ChaosError('cannot-run-here', `the connection to ${name} is lost: ${why}`, {
+    hint: 'what this command ran there ends by itself; chaos run --detach goes on without a connection',
+  });
+}
+
+// what the terminal sends is for the command, which needs the connection to act on it
+for (const signal of ['SIGINT', 'SIGQUIT', 'SIGTSTP', 'SIGHUP', 'SIGTERM'])
+  process.on(signal, () => undefined);
+
+const error = await carry(JSON.parse(process.argv[2] ?? '') as ConnectOptions).catch(
+  (cause: unknown) => cause,
+);
+process.stdout.write('', () => {
+  process.send?.({ type: 'ended', error: sentError(error) } satisfies CarrierNews, () =>
+    process.exit(),
+  );
+});

@@ -1,0 +1,114 @@
+import ssh2, { type Algorithms, type Client, type ClientChannel, type ConnectConfig } from 'ssh2';
+import { messageOf } from '../../errors.ts';
+import { connectTimeoutSeconds, type Hop } from './hops.ts';
+import { identitiesFor } from './identities.ts';
+import { knownKeys, type KnownKey } from './known-hosts.ts';
+import { notReached } from './refusals.ts';
+import type { RemoteCommand } from './remote-command.ts';
+
+/** What ssh2 would silently do without. */
+const OF_OPENSSH_ALONE = [
+  'ProxyCommand',
+  'ControlPath',
+  'CertificateFile',
+  'PKCS11Provider',
+  'KnownHostsCommand',
+  'RevokedHostKeys',
+  'BindAddress',
+  'BindInterface',
+  'SetEnv',
+];
+
+/**
+ * Start a command by ssh2, where every host shows a key that is known for it and takes one of the user's.
+ * @returns otherwise why not: OpenSSH has more ways, and the last word on host keys
+ * @throws ChaosError 'cannot-run-here' where the network does not lead there
+ */
+export async function startBySsh2(
+  hops: readonly Hop[],
+  command: string,
+): Promise<RemoteCommand | string> {
+  const clients: Client[] = [];
+  try {
+    const ways = await Promise.all(hops.map(async (hop) => ({ hop, config: await configOf(hop) })));
+    for (const { hop, config } of ways) {
+      const before = clients.at(-1);
+      const sock =
+        before &&
+        (await opened((done) => before.forwardOut('127.0.0.1', 0, hop.host, hop.port, done)));
+      const client = new ssh2.Client();
+      clients.push(client);
+      await logIn(client, { ...config, ...(sock && { sock }) });
+    }
+    const channel = await opened((done) => clients.at(-1)?.exec(command, done));
+    const ended = new Promise((resolve) => channel.once('close', resolve));
+    return { input: channel, output: channel, errors: channel.stderr, ended, mayAsk: false };
+  } catch (error) {
+    for (const client of clients.toReversed()) client.end();
+    const { level = '' } = error as { level?: string };
+    const hop = hops[clients.length - 1];
+    if (hop !== undefined && ['client-socket', 'client-dns', 'client-timeout'].includes(level)) {
+      throw notReached(hop, messageOf(error));
+    }
+    return messageOf(error);
+  }
+}
+
+async function configOf(hop: Hop): Promise<ConnectConfig> {
+  const keyword = OF_OPENSSH_ALONE.find((each) =>
+    hop.values(each.toLowerCase()).some((value) => value !== 'none'),
+  );
+  if (keyword !== undefined) throw new Error(`${hop.name} has ${keyword}`);
+  const [known, identities] = await Promise.all([knownKeys(hop), identitiesFor(hop)]);
+  if (known.length === 0 || known.some(({ type }) => type.startsWith('@'))) {
+    throw new Error(`known_hosts has no plain keys alone for ${hop.name}`);
+  }
+  if (identities.length === 0) throw new Error(`no key for ${hop.name} is at hand`);
+  const [family] = hop.values('addressfamily');
+  return {
+    host: hop.host,
+    port: hop.port,
+    username: hop.user,
+    forceIPv4: family === 'inet',
+    forceIPv6: family === 'inet6',
+    readyTimeout: connectTimeoutSeconds(hop) * 1000,
+    algorithms: algorithmsOf(hop, known),
+    // without it ssh2 takes any key
+    hostVerifier: (key: Buffer) => known.some(({ base64 }) => base64 === key.toString('base64')),
+    authHandler: identities,
+  };
+}
+
+/** Those of ssh2 that the user's configuration allows; of a host's several keys one that is known. */
+function algorithmsOf(hop: Hop, known: readonly KnownKey[]): Algorithms {
+  const allowed = (keyword: string): string[] =>
+    hop.values(keyword).flatMap((list) => list.split(','));
+  // ssh2 throws for a name that it lacks, and takes patterns, though its types do not say so
+  const only = (names: readonly string[]): never =>
+    ({ remove: new RegExp(`^(?!(?:${names.join('|')})$)`) }) as never;
+  const isKnown = (algorithm: string): boolean =>
+    known.some(({ type }) => type === algorithm.replace(/^rsa-sha2-\d+$/u, 'ssh-rsa'));
+  return {
+    kex: only(allowed('kexalgorithms')),
+    cipher: only(allowed('ciphers')),
+    hmac: only(allowed('macs')),
+    serverHostKey: only(allowed('hostkeyalgorithms').filter(isKnown)),
+  };
+}
+
+function logIn(client: Client, config: ConnectConfig): Promise<void> {
+  return new Promise((resolve, reject) => {
+    // a later error closes the channel, too
+    client.on('ready', resolve).on('error', reject);
+    client.on('close', () => reject(new Error('the connection was closed')));
+    client.connect(config).setNoDelay(true);
+  });
+}
+
+function opened(
+  open: (done: (error: Error | undefined, channel: ClientChannel) => void) => void,
+): Promise<ClientChannel> {
+  return new Promise((resolve, reject) => {
+    open((error, channel) => (error ? reject(error) : resolve(channel)));
+  });
+}

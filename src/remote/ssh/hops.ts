@@ -1,0 +1,78 @@
+import { execa } from 'execa';
+import { ChaosError } from '../../errors.ts';
+import { groupBy } from '../../group-by.ts';
+
+/** Where a user wants to go. */
+export interface Destination {
+  /** `[user@]host[:port]`, an alias, or an ssh:// URI */
+  readonly name: string;
+  /** `ssh -F` */
+  readonly configFile: string | undefined;
+}
+
+/** The lab host, or a jump host on the way to it. */
+export interface Hop {
+  /** as it was written */
+  readonly name: string;
+  /** the last arguments of an `ssh` that goes there */
+  readonly argv: readonly string[];
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  /** of ssh_config(5), by its name in lower case */
+  values(keyword: string): readonly string[];
+}
+
+const MOST_HOPS = 8;
+
+/** The way there, the lab host last. OpenSSH itself says what its configuration comes to, with Include, Match and wildcards. */
+export async function hopsTo({ name, configFile }: Destination): Promise<readonly Hop[]> {
+  const hops: Hop[] = [];
+  for (let names = [name]; names.length > 0;) {
+    hops.unshift(...(await Promise.all(names.map((each) => resolveHop(each, configFile)))));
+    if (hops.length > MOST_HOPS) {
+      throw new ChaosError('usage', `more than ${MOST_HOPS} hosts are on the way to ${name}`, {
+        hint: 'a ProxyJump that holds for the jump host too goes round in a circle',
+      });
+    }
+    // of a list only the first one is reached by its own ProxyJump
+    names = hops[0]?.values('proxyjump')[0]?.split(',') ?? [];
+  }
+  return hops;
+}
+
+async function resolveHop(name: string, configFile: string | undefined): Promise<Hop> {
+  const hasPort = /^(?:[^/]*@)?(?:[^:@]+:\d+|\[.*\](?::\d+)?)$/u.test(name);
+  const argv = [
+    ...(configFile === undefined ? [] : ['-F', configFile]),
+    hasPort ? `ssh://${name}` : name,
+  ];
+  const { failed, code, stdout, stderr } = await execa('ssh', ['-G', '-T', ...argv], {
+    reject: false,
+    stdin: 'ignore',
+  });
+  if (code === 'ENOENT') {
+    throw new ChaosError('cannot-run-here', '--on needs OpenSSH, which knows your hosts and keys', {
+      hint: 'apt-get install openssh-client',
+    });
+  }
+  if (failed) {
+    const why = stderr.startsWith('usage:')
+      ? '[USER@]HOST[:PORT] is expected'
+      : stderr.split(/\r?\n/u)[0];
+    throw new ChaosError('usage', `--on ${name}: ${why?.trim() ?? ''}`);
+  }
+  const lines = groupBy(stdout.split('\n'), (line) => line.split(' ', 1)[0]);
+  const values = (keyword: string): readonly string[] =>
+    (lines.get(keyword) ?? []).map((line) => line.slice(keyword.length + 1));
+  const [host = name, port, user = ''] = ['hostname', 'port', 'user'].map(
+    (keyword) => values(keyword)[0],
+  );
+  return { name, argv, host, port: Number(port), user, values };
+}
+
+/** OpenSSH itself would wait for minutes. */
+export function connectTimeoutSeconds(hop: Hop): number {
+  const [seconds = 'none'] = hop.values('connecttimeout');
+  return seconds === 'none' ? 20 : Number(seconds);
+}

@@ -1,0 +1,35 @@
+import { execa } from 'execa';
+import type { Hop } from './hops.ts';
+
+export interface KnownKey {
+  /** 'ssh-ed25519'; or a marker: '@revoked', '@cert-authority' */
+  readonly type: string;
+  readonly base64: string;
+}
+
+/** What known_hosts calls it. */
+export function knownName(hop: Hop): string {
+  return (
+    hop.values('hostkeyalias')[0] ?? (hop.port === 22 ? hop.host : `[${hop.host}]:${hop.port}`)
+  );
+}
+
+/** ssh-keygen finds them, by hashed names and patterns too. */
+export async function knownKeys(hop: Hop): Promise<readonly KnownKey[]> {
+  const files = ['userknownhostsfile', 'globalknownhostsfile']
+    .flatMap((keyword) => hop.values(keyword))
+    // `ssh -G` quotes no space in a path
+    .flatMap((list) => list.split(/ (?=\/)/u));
+  const found = await Promise.all(
+    files.map((file) =>
+      execa('ssh-keygen', ['-F', knownName(hop), '-f', file], { reject: false, lines: true }),
+    ),
+  );
+  return found
+    .flatMap(({ failed, stdout }) => (failed ? [] : stdout))
+    .filter((line) => !line.startsWith('#'))
+    .map((line) => {
+      const [first = '', type = '', base64 = ''] = line.trim().split(/\s+/u);
+      return { type: first.startsWith('@') ? first : type, base64 };
+    });
+}
