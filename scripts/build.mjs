@@ -17,7 +17,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 
@@ -117,7 +117,9 @@ const PROGRAMS = {
 async function bundlePrograms() {
   const entries = Object.entries(PROGRAMS).filter(([from]) => existsSync(join(src, `${from}.ts`)));
   for (const [from, to] of entries) {
-    await bundle(from, to, {
+    await bundle({
+      entryPoints: [join(src, `${from}.ts`)],
+      outfile: join(dist, `${to}.js`),
       external: ['koffi', 'dockerode', 'execa'],
       plugins: [databasesApart(dirname(to)), edited(shakeable)],
     });
@@ -138,31 +140,34 @@ const databasesApart = (directory) => ({
 });
 
 /** Kinds name their halves that act (`load`), which only the engine loads. */
-const actingHalvesApart = {
+const actingHalvesApart = (directory) => ({
   name: 'acting-halves-apart',
   setup: ({ onResolve }) =>
     onResolve({ filter: /-run\.ts$/ }, ({ path, kind, importer }) => {
       if (kind !== 'dynamic-import') return undefined;
-      const half = relative(join(src, 'cli'), join(dirname(importer), path));
+      const half = relative(join(src, directory), join(dirname(importer), path));
       return { path: half.replace(/\.ts$/, '.js'), external: true };
     }),
-};
+});
 
 /**
  * The commands, in few files: 500 modules took a quarter of a second. What only some commands need is in parts of its
  * own. Packages that look for files of theirs stay out.
  */
-async function bundleCommands() {
-  const { metafile } = await bundle('cli/dispatch', 'cli/dispatch', {
-    outfile: undefined,
-    outdir: join(dist, 'cli'),
+async function bundleCommands(directory, names) {
+  const { metafile } = await bundle({
+    entryPoints: names.map((name) => join(src, directory, `${name}.ts`)),
+    outdir: join(dist, directory),
     splitting: true,
     chunkNames: `${PART}[hash]`,
     minifyWhitespace: true,
     minifySyntax: true,
     metafile: true,
     external: ['koffi', 'dockerode', 'execa', 'yargs', 'log-update'],
-    plugins: [actingHalvesApart, edited((text, path) => withOwnPlace(shakeable(text), path))],
+    plugins: [
+      actingHalvesApart(directory),
+      edited((text, path) => withOwnPlace(shakeable(text), path, directory)),
+    ],
   });
   return Object.keys(metafile.outputs).map((path) => relative(dist, join(process.cwd(), path)));
 }
@@ -174,9 +179,9 @@ function shakeable(text) {
   return text.replace("import { z } from 'zod'", "import * as z from 'zod'");
 }
 
-/** A module that looks for what lies beside it finds it from dist/cli as well. */
-function withOwnPlace(text, path) {
-  const place = relative('cli', relative(src, path)).replace(/\.ts$/, '.js');
+/** A module that looks for what lies beside it finds it from the directory of its bundle as well. */
+function withOwnPlace(text, path, directory) {
+  const place = relative(directory, relative(src, path)).replace(/\.ts$/, '.js');
   return text.replaceAll(
     'import.meta.url',
     `new URL(${JSON.stringify(place)}, import.meta.url).href`,
@@ -193,10 +198,8 @@ function edited(edit) {
   return { name: 'edited', setup };
 }
 
-function bundle(from, to, options) {
+function bundle(options) {
   return build({
-    entryPoints: [join(src, `${from}.ts`)],
-    outfile: join(dist, `${to}.js`),
     bundle: true,
     platform: 'node',
     format: 'esm',
@@ -271,7 +274,7 @@ const { build } = await import('esbuild').catch((error) => {
 rmSync(stamp, { force: true });
 /** A run that is going on may ask for a part of its own build later. In a package there is none. */
 function mayBeInUse(file) {
-  const isPart = file.startsWith(`cli/${PART}`);
+  const isPart = basename(file).startsWith(PART);
   return isPart && !withTypes && Date.now() - statSync(join(dist, file)).mtimeMs < 24 * 3600_000;
 }
 
@@ -280,7 +283,10 @@ await compile();
 declare();
 const assets = copyAssets();
 const programs = await bundlePrograms();
-const commands = await bundleCommands();
+const commands = [
+  ...(await bundleCommands('cli', ['dispatch', 'errand-main'])),
+  ...(await bundleCommands('remote/far', ['agent-main', 'job-main'])),
+];
 const bundled = await bundlePages();
 removeStale([...assets, ...bundled, ...programs, ...commands, 'build-id']);
 writeFileSync(join(dist, 'build-id'), id);

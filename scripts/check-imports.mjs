@@ -143,7 +143,7 @@ const LAYERS = [
     name: 'remote',
     files: /^remote\//,
     may: 'scenario topology record report clab image kernel host runner',
-    packages: 'execa ssh2 tar-stream',
+    packages: 'ssh2 tar-stream',
     node: '*',
   },
   // pages of runs for browsers; a worker of its own reads and judges them

@@ -79,6 +79,8 @@ export interface RunEnd {
   /** of its events */
   readonly digest: string;
   readonly isBug: boolean;
+  /** also if it cannot be fetched */
+  readonly stays: boolean;
 }
 
 export type RunNews = (

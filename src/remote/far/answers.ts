@@ -71,7 +71,12 @@ export function answers(scratch: Scratch, runs: HostedRuns): Answers {
     async run({ asked, reports }, channel) {
       const orders = new Orders(channel);
       const tell = (news: RunNews): void => channel.send(news);
-      tell(endOf(await runs.run(asked, reports, { tell, orders, interrupts: orders.interrupts })));
+      const finished = await runs.run(asked, reports, {
+        tell,
+        orders,
+        interrupts: orders.interrupts,
+      });
+      tell(endOf(finished, reports !== null));
     },
 
     async fetch(directory, channel) {

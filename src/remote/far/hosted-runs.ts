@@ -94,6 +94,6 @@ function directoryUnder(parent: string, name: string): string {
   }
 }
 
-export function endOf({ directory, report, bug }: FinishedRun): RunEnd {
-  return { type: 'end', directory, digest: report.digest, isBug: bug !== null };
+export function endOf({ directory, report, bug }: FinishedRun, stays: boolean): RunEnd {
+  return { type: 'end', directory, digest: report.digest, isBug: bug !== null, stays };
 }

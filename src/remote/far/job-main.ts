@@ -18,7 +18,7 @@ async function work(directory: JobDirectory, interrupts: Interrupts): Promise<vo
       const tell = directory.journalOf(place, count);
       const finished = await runs.run(directory.runAt(place).asked, reports, { tell, interrupts });
       if (order.length > 1) await compressEvents(finished.directory);
-      end(endOf(finished));
+      end(endOf(finished, true));
       return isSpoiled(finished);
     } catch (error) {
       end({ type: 'error', error: sentError(error) });

@@ -79,6 +79,10 @@ async function fetchRun(
     isExpected: (name, isLink) =>
       isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? ''),
     modeMask: 0o777,
+  }).catch((cause: unknown) => {
+    if (!(cause instanceof ChaosError) || !end.stays) throw cause;
+    const hint = `the run was made in ${connection.name}:${end.directory}`;
+    throw new ChaosError(cause.code, cause.message, { hint, cause });
   });
   const judged = judge(directory, { isOver: true });
   if (judged.report.digest !== end.digest) {

@@ -44,9 +44,9 @@ export async function startFarEnd(
   const script = startScript(options);
   // the same to every login shell, csh and fish too
   const line = `exec sh -c 'eval "$(timeout 60 head -c ${script.length})"'`;
-  const hops = await hopsTo(options);
+  const hops = hopsTo(options);
   const bySsh2 = await startBySsh2(hops, line);
-  const command = typeof bySsh2 === 'string' ? await startByOpenSsh(hops, line) : bySsh2;
+  const command = typeof bySsh2 === 'string' ? startByOpenSsh(hops, line) : bySsh2;
   let said = '';
   const hear = (text: string): void => {
     said = `${said}${text}`.slice(-MOST_SAID);
@@ -153,7 +153,7 @@ function notStarted(told: Told, said: string, { name, install }: ConnectOptions)
       'cannot-run-here',
       `${name}: chaos cannot be installed in ${base}: ${why}`,
       {
-        hint: isFull ? 'make room there: 40 MB, and 100 MB more for Node' : undefined,
+        hint: isFull ? 'make room there: 50 MB, and 100 MB more for Node' : undefined,
       },
     );
   }

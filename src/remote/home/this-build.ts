@@ -22,8 +22,8 @@ export function thisBuild(): { readonly version: string; readonly id: string } {
 /** The program with the packages that it runs on, as a directory of that name: the lab host needs no registry. */
 export function* membersOfBuild(name: string, root: string = packageRoot): Generator<Member, void> {
   const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts)$/u.test(file);
-  // not labs and scenarios: in a checkout the user's own may be among them
-  for (const part of ['package.json', 'LICENSE', 'dist']) {
+  // no labs and scenarios: in a checkout the user's own may be among them
+  for (const part of ['package.json', 'LICENSE', 'dist', 'labs/containerlab']) {
     yield* membersAt(join(root, part), join(name, part), isWanted);
   }
   for (const [place, directory] of dependenciesOf(root)) {

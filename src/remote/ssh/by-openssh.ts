@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { execa } from 'execa';
 import { dieWithUs } from '../../host/die-with-us.ts';
 import { commandText } from '../../report/figures.ts';
 import { connectTimeoutSeconds, type Hop } from './hops.ts';
@@ -23,14 +22,11 @@ const OPTIONS = [
 const DEAF_TO_KEYS = ['sh', '-c', 'trap "" INT QUIT TSTP; exec "$@"', 'sh'];
 
 /** Start a command by the system's `ssh`. That it got no connection shows by its end. */
-export async function startByOpenSsh(
-  hops: readonly Hop[],
-  command: string,
-): Promise<RemoteCommand> {
+export function startByOpenSsh(hops: readonly Hop[], command: string): RemoteCommand {
   // by SIGTERM it sets the terminal back, should it be asking
   const [program, ...argv] = dieWithUs([...DEAF_TO_KEYS, ...sshTo(hops, ['-T']), command], 'TERM');
   // a client of a master listens to Ctrl-C in any case, and needs no terminal
-  const detached = await hasMaster(hops);
+  const detached = hasMaster(hops);
   const child = spawn(program, argv, { detached });
   const ended = once(child, 'close');
   return {
@@ -58,7 +54,7 @@ function sshTo(hops: readonly Hop[], flags: readonly string[]): readonly string[
   return ['ssh', ...flags, ...options.flatMap((option) => ['-o', option]), ...hop.argv];
 }
 
-async function hasMaster(hops: readonly Hop[]): Promise<boolean> {
+function hasMaster(hops: readonly Hop[]): boolean {
   const [, ...argv] = sshTo(hops, ['-O', 'check']);
-  return !(await execa('ssh', argv, { reject: false })).failed;
+  return spawnSync('ssh', argv).status === 0;
 }

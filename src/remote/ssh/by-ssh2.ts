@@ -59,10 +59,11 @@ async function configOf(hop: Hop): Promise<ConnectConfig> {
     hop.values(each.toLowerCase()).some((value) => value !== 'none'),
   );
   if (keyword !== undefined) throw new Error(`${hop.name} has ${keyword}`);
-  const [known, identities] = await Promise.all([knownKeys(hop), identitiesFor(hop)]);
+  const known = knownKeys(hop);
   if (known.length === 0 || known.some(({ type }) => type.startsWith('@'))) {
     throw new Error(`known_hosts has no plain keys alone for ${hop.name}`);
   }
+  const identities = await identitiesFor(hop);
   if (identities.length === 0) throw new Error(`no key for ${hop.name} is at hand`);
   const [family] = hop.values('addressfamily');
   return {

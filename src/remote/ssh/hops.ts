@@ -1,4 +1,4 @@
-import { execa } from 'execa';
+import { spawnSync } from 'node:child_process';
 import { ChaosError } from '../../errors.ts';
 import { groupBy } from '../../group-by.ts';
 
@@ -26,10 +26,10 @@ export interface Hop {
 const MOST_HOPS = 8;
 
 /** The way there, the lab host last. OpenSSH itself says what its configuration comes to, with Include, Match and wildcards. */
-export async function hopsTo({ name, configFile }: Destination): Promise<readonly Hop[]> {
+export function hopsTo({ name, configFile }: Destination): readonly Hop[] {
   const hops: Hop[] = [];
   for (let names = [name]; names.length > 0;) {
-    hops.unshift(...(await Promise.all(names.map((each) => resolveHop(each, configFile)))));
+    hops.unshift(...names.map((each) => resolveHop(each, configFile)));
     if (hops.length > MOST_HOPS) {
       throw new ChaosError('usage', `more than ${MOST_HOPS} hosts are on the way to ${name}`, {
         hint: 'a ProxyJump that holds for the jump host too goes round in a circle',
@@ -41,22 +41,21 @@ export async function hopsTo({ name, configFile }: Destination): Promise<readonl
   return hops;
 }
 
-async function resolveHop(name: string, configFile: string | undefined): Promise<Hop> {
+function resolveHop(name: string, configFile: string | undefined): Hop {
   const hasPort = /^(?:[^/]*@)?(?:[^:@]+:\d+|\[.*\](?::\d+)?)$/u.test(name);
   const argv = [
     ...(configFile === undefined ? [] : ['-F', configFile]),
     hasPort ? `ssh://${name}` : name,
   ];
-  const { failed, code, stdout, stderr } = await execa('ssh', ['-G', '-T', ...argv], {
-    reject: false,
-    stdin: 'ignore',
+  const { status, error, stdout, stderr } = spawnSync('ssh', ['-G', '-T', ...argv], {
+    encoding: 'utf8',
   });
-  if (code === 'ENOENT') {
+  if (error !== undefined) {
     throw new ChaosError('cannot-run-here', '--on needs OpenSSH, which knows your hosts and keys', {
       hint: 'apt-get install openssh-client',
     });
   }
-  if (failed) {
+  if (status !== 0) {
     const why = stderr.startsWith('usage:')
       ? '[USER@]HOST[:PORT] is expected'
       : stderr.split(/\r?\n/u)[0];

@@ -1,4 +1,4 @@
-import { execa } from 'execa';
+import { spawnSync } from 'node:child_process';
 import type { Hop } from './hops.ts';
 
 export interface KnownKey {
@@ -15,18 +15,16 @@ export function knownName(hop: Hop): string {
 }
 
 /** ssh-keygen finds them, by hashed names and patterns too. */
-export async function knownKeys(hop: Hop): Promise<readonly KnownKey[]> {
+export function knownKeys(hop: Hop): readonly KnownKey[] {
   const files = ['userknownhostsfile', 'globalknownhostsfile']
     .flatMap((keyword) => hop.values(keyword))
     // `ssh -G` quotes no space in a path
     .flatMap((list) => list.split(/ (?=\/)/u));
-  const found = await Promise.all(
-    files.map((file) =>
-      execa('ssh-keygen', ['-F', knownName(hop), '-f', file], { reject: false, lines: true }),
-    ),
-  );
-  return found
-    .flatMap(({ failed, stdout }) => (failed ? [] : stdout))
+  return files
+    .map((file) =>
+      spawnSync('ssh-keygen', ['-F', knownName(hop), '-f', file], { encoding: 'utf8' }),
+    )
+    .flatMap(({ status, stdout }) => (status === 0 ? stdout.trim().split('\n') : []))
     .filter((line) => !line.startsWith('#'))
     .map((line) => {
       const [first = '', type = '', base64 = ''] = line.trim().split(/\s+/u);

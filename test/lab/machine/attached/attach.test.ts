@@ -152,6 +152,41 @@ describe('a lab that runs already', function () {
     assert.deepEqual(await look(), before);
   });
 
+  it('gets faults from another user by SSH, and is as it was after a firewall has cut the connection', async () => {
+    await must('sh', '-ec', `mkdir -p /run/sshd /root/bin /home/laptop && cd /home/laptop
+      echo laptop:x:4711:4711::/home/laptop:/bin/sh >>/etc/passwd
+      ln -s /opt/chaos/dist/cli/main.js /root/bin/chaoslab
+      mkdir .ssh; for key in /root/host .ssh/id_ed25519; do ssh-keygen -q -N '' -t ed25519 -f $key; done
+      echo "127.0.0.1 $(cat /root/host.pub)" >.ssh/known_hosts; cp .ssh/id_ed25519.pub /root/keys; chown -R laptop .
+      /usr/sbin/sshd -f /dev/null -h /root/host -o ListenAddress=127.0.0.1 -o AuthorizedKeysFile=/root/keys -o SetEnv=PATH=/root/bin:/node:$PATH`); // prettier-ignore
+    const before = await look();
+    const run = machine().begin(
+      ...[
+        'setpriv',
+        '--reuid=4711',
+        '--regid=4711',
+        '--clear-groups',
+        'env',
+        '-C',
+        '/home/laptop',
+        'HOME=/home/laptop',
+      ],
+      ...['/node/node', '/opt/chaos/dist/cli/main.js', 'run', `${HERE}/long.yml`, '--verbose'],
+      ...['--on', 'root@127.0.0.1', '--heartbeat', '10s'],
+    );
+    await run.says(/staticd .* stand still/);
+    await actsInR1();
+    await must(
+      'nft',
+      'table inet cut { chain in { type filter hook input priority 0; tcp dport 22 drop; tcp sport 22 drop; }; }',
+    );
+    sayCode(await run.ended, 69);
+    await must('timeout', '60', 'sh', '-c', 'while pgrep -f [k]eeper-main; do sleep 0.5; done');
+    assert.deepEqual(await look(), before);
+    const there = await must('sh', '-c', 'printf %s /root/reports/*-long-1');
+    assert.deepEqual((await reportOf(there)).clean, { outcome: 'clean', left: [] });
+  });
+
   it('refuses what is not there, and what does not belong', async () => {
     const scenario = (lab: string): string => `name: other
 lab: { attach: ${lab} }

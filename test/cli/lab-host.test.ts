@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { scratch } from '../scratch.ts';
+import { command } from './chaos.ts';
+
+describe('options for a lab host', () => {
+  const { path } = scratch();
+
+  for (const [words, message] of Object.entries({
+    'run two-nodes --detach': /--detach is for a lab host\n {2}hint: --on/,
+    'doctor --install': /--install is for a lab host/,
+    attach: /--on: the lab host is missing/,
+    'lab list --on=-V': /--on: \[USER@\]HOST\[:PORT\] is expected/,
+    'lab list --on a;b': /--on: \[USER@\]HOST\[:PORT\] is expected/,
+    'lab list --on x.invalid --heartbeat 30': /--heartbeat: /,
+    'lab list --on x.invalid --heartbeat 1ms': /--heartbeat: .*2s/,
+    'run two-nodes --on x.invalid --detach --junit a.xml': /give --junit to chaos attach/,
+    'run --on x.invalid': /FILE is missing/,
+    'report . --on x.invalid': /unknown option --on/,
+  })) {
+    it(`are refused before any connection: ${words}`, async () => {
+      const { code, stderr } = await command(words.split(' '), path());
+      assert.equal(code, 64, stderr);
+      assert.match(stderr, message);
+      assert.deepEqual(readdirSync(path()), []);
+    });
+  }
+});

@@ -1,0 +1,214 @@
+import assert from 'node:assert/strict';
+import { passed, PASSWORD, PORTS, refused, until, withRack, type Rack } from './rack.ts';
+
+describe('the way to a lab host', () => {
+  let rack: Rack;
+  withRack((one) => (rack = one));
+
+  /** The user's configuration below these lines. */
+  const configure = (...lines) =>
+    rack.write('config', `${lines.join('\n')}\nMatch all\nInclude ~/.ssh/config\n`);
+  const WORDS = 'validate two-nodes.yml --ssh-config config --on';
+  const validate = (host, environment = {}) => rack.chaos(`${WORDS} ${host}`, environment);
+
+  /** With an `ssh` that says its configuration, and connects to nobody. */
+  async function bySsh2(host, environment = {}) {
+    rack.write(
+      'ssh',
+      '#!/bin/sh\n[ "$1" = -G ] && exec /usr/bin/ssh "$@"\necho not by ssh2 >&2\nexit 255\n',
+      0o755,
+    );
+    return validate(host, { PATH: `${rack.directory}:${process.env.PATH}`, ...environment });
+  }
+
+  function typing(secret) {
+    rack.write('askpass', `#!/bin/sh\necho asked >>asked\necho '${secret}'\n`, 0o755);
+    return { SSH_ASKPASS: './askpass', SSH_ASKPASS_REQUIRE: 'force' };
+  }
+
+  /** The keys that are known for the lab host and the jump host. */
+  function know(ofLabHost, ofJump, ...more) {
+    const line = (name, key) =>
+      key === undefined ? '' : `${name} ${rack.read(`/srv/${key}-ed25519.pub`)}`;
+    rack.write(
+      'known',
+      line('127.0.0.1', ofLabHost) + line(`[127.0.0.1]:${PORTS.jump}`, ofJump) + more.join(''),
+    );
+    configure(`UserKnownHostsFile ${rack.directory}/known`, 'StrictHostKeyChecking no');
+  }
+
+  it('is found by ssh2 as OpenSSH would: ports, aliases, jump hosts, hashed names', async () => {
+    configure('Host far', 'HostName 127.0.0.1', 'ProxyJump behind,old');
+    for (const host of [`lab@127.0.0.1:${PORTS.jump}`, 'far']) {
+      assert.equal(passed(await bySsh2(host)).out, 'two-nodes.yml: valid\n');
+    }
+    assert.deepEqual(rack.leftBehind(), []);
+  });
+
+  it('takes keys of an agent, and with IdentitiesOnly those that are named', async () => {
+    const agent = rack.beginProgram('ssh-agent -D -a agent.sock');
+    await agent.says(/SSH_AUTH_SOCK/);
+    await rack.sh(
+      'laptop',
+      'SSH_AUTH_SOCK=agent.sock ssh-add -q; cp ~/.ssh/id_ed25519.pub lab.pub',
+    );
+    const environment = { SSH_AUTH_SOCK: 'agent.sock' };
+    configure('IdentitiesOnly yes', 'IdentityFile ~/work/%r');
+    passed(await bySsh2('labhost', environment));
+    configure('IdentitiesOnly yes', 'IdentityFile ~/work/other');
+    refused(await validate('labhost', environment), 69, /labhost does not let lab in/);
+  });
+
+  it("is the system's ssh with a ProxyCommand, and for a key with a passphrase", async () => {
+    configure('Host labhost', 'ProxyCommand ssh -W %h:%p jump');
+    refused(await bySsh2('labhost'), 69, /not by ssh2/);
+    passed(await validate('labhost'));
+    await rack.sh('laptop', `cp ~/.ssh/id_ed25519 key; ssh-keygen -q -p -a 1 -N sesame -f key`);
+    configure('IdentityFile ~/work/key');
+    passed(await validate('behind', typing('sesame')));
+    await rack.nothingIsLeft();
+  });
+
+  it('asks for a password once, and says so of a wrong one', async () => {
+    configure('PubkeyAuthentication no');
+    passed(await validate('labhost', typing(PASSWORD)));
+    assert.equal(rack.read('asked'), 'asked\n');
+    refused(
+      await validate('labhost', typing('wrong')),
+      69,
+      /^chaos: labhost does not let lab in: a wrong password/,
+      /ssh-copy-id/,
+    );
+  });
+
+  it('ends at the prompt for a password by Ctrl-C', async () => {
+    configure('PubkeyAuthentication no');
+    const terminal = rack.inTerminal(`${WORDS} labhost`);
+    await terminal.says(/password:/);
+    terminal.child.stdin.write('\x03');
+    assert.equal((await terminal.ended).code, 130);
+    await rack.nothingIsLeft();
+  });
+
+  it('refuses an unknown host key whatever the configuration says, and learns none', async () => {
+    know(undefined, 'jump');
+    refused(
+      await validate('labhost'),
+      69,
+      /the host key of labhost is unknown/,
+      /hint: log in once.*: ssh -F config labhost$/m,
+    );
+    know('labhost', undefined);
+    const known = rack.read('known');
+    refused(await validate('behind'), 69, /the host key of jump is unknown/);
+    assert.equal(rack.read('known'), known);
+  });
+
+  it('refuses a wrong host key, of a jump host too, before anybody is asked for a password', async () => {
+    know('jump', 'jump');
+    const ended = await validate('behind', typing(PASSWORD));
+    refused(
+      ended,
+      69,
+      /the host key of behind has changed: .* not that of \S+\/known:1;/,
+      /ssh-keygen -R 127.0.0.1 -f/,
+    );
+    const [fingerprint] = /SHA256:\S+/.exec(
+      await rack.sh('root', 'ssh-keygen -lf /srv/labhost-ed25519.pub'),
+    );
+    assert.ok(ended.err.includes(fingerprint));
+    assert.ok(!rack.list('.').includes('asked'));
+    know('labhost', 'labhost');
+    refused(await validate('behind'), 69, /the host key of jump has changed: .*known:2;/);
+  });
+
+  it('refuses a key that is known and revoked', async () => {
+    know('labhost', 'jump', `@revoked * ${rack.read('/srv/labhost-ed25519.pub')}`);
+    refused(await validate('labhost'), 69, /the host key of labhost is revoked/);
+  });
+
+  it('names a host that does not answer, and leaves no result of an earlier command', async () => {
+    rack.write('junit.xml', 'of last night');
+    refused(
+      await rack.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml'),
+      69,
+      /127.0.0.1:9 cannot be reached: .*refused/,
+    );
+    assert.deepEqual(rack.list('.'), ['two-nodes.clab.yml', 'two-nodes.yml']);
+    configure('ConnectTimeout 1');
+    await rack.cut();
+    refused(await validate('labhost'), 69, /labhost cannot be reached: Timed out/);
+  });
+
+  it('bears a login that talks', async () => {
+    await rack.sh(
+      'lab',
+      `mkdir -p ~/.ssh; echo 'printf "no line feed"; echo noise >&2' >~/.ssh/rc`,
+    );
+    configure();
+    try {
+      assert.equal(passed(await validate('labhost')).out, 'two-nodes.yml: valid\n');
+    } finally {
+      await rack.sh('lab', 'rm ~/.ssh/rc');
+    }
+  });
+
+  describe('that lacks this build', () => {
+    it('is told apart from one with an old version, and gets nothing unasked', async () => {
+      refused(
+        await rack.chaos('doctor --on bare'),
+        69,
+        /bare has no chaos; and no Node/,
+        /--install/,
+      );
+      refused(
+        await rack.chaos('run two-nodes.yml --on old'),
+        69,
+        /old has another version of chaos, 0\.0\.9 in \/srv\/old, where this is \d/,
+        /--install/,
+      );
+      assert.deepEqual(rack.list('/srv/new'), ['run']);
+      assert.deepEqual(rack.list('/srv/lab/.local'), []);
+    });
+
+    it('gets all by --install, without a network, and makes the same run', async () => {
+      const { err } = passed(await rack.chaos('run two-nodes.yml --on bare --install --out there'));
+      assert.match(
+        err,
+        /installs chaos .* and Node[^]*embedded kernel[^]*images base@bookworm, engine@bookworm, linux@bookworm\n/,
+      );
+      assert.match(passed(await rack.chaos('replay there')).out, /^same bytes/);
+      const again = passed(await rack.chaos('doctor two-nodes.yml --on bare --install'));
+      assert.equal(again.err, '');
+      assert.match(again.out, /^ok +embedded kernel .*boots$/m);
+      assert.match(
+        again.out,
+        /^ok +lab host +new@127.0.0.1:2202, by ssh2; this build is in \/srv\/new\//m,
+      );
+      assert.deepEqual(rack.leftBehind('new'), []);
+    });
+
+    it('keeps no half of it on a full disk', async () => {
+      await rack.onHost('bare', 'mount -t tmpfs -o size=1m none /srv/new');
+      try {
+        refused(
+          await rack.chaos('doctor --on bare --install'),
+          69,
+          /bare: chaos cannot be installed in \S+: no space left/,
+        );
+        assert.equal(await rack.onHost('bare', 'ls -A /srv/new/.local/share'), '');
+      } finally {
+        await rack.onHost('bare', 'umount -l /srv/new');
+      }
+    });
+
+    it('keeps no half of it when the connection is cut', async () => {
+      const installing = rack.begin('doctor --on bare --install --heartbeat 3s');
+      await installing.says(/installs chaos/);
+      await rack.cut();
+      installing.child.kill('SIGKILL');
+      await until(() => assert.deepEqual(rack.list('/srv/new/.local/share'), []));
+      await rack.nothingIsLeft('new');
+    });
+  });
+});

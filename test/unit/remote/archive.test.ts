@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
+import { pack } from 'tar-stream';
+import { membersAt, packed, receiveArchive, sendArchive } from '../../../src/remote/archive.ts';
+import { scratch } from '../../scratch.ts';
+import { connected } from './connected.ts';
+
+describe('files on their way to or from a lab host', () => {
+  const { path } = scratch();
+  const at = (...names) => join(path(), ...names);
+  beforeEach(() => ['from', 'to'].forEach((name) => mkdirSync(at(name))));
+
+  function receive(bytes, options = {}) {
+    const pieces = [bytes.toString('base64'), null];
+    return receiveArchive({ next: () => Promise.resolve(pieces.shift()) }, at('to'), options);
+  }
+
+  it('arrive as they are, whatever their names and sizes', async () => {
+    const deep = at('from', 'ü'.repeat(100), 'a\nb');
+    mkdirSync(deep, { recursive: true });
+    for (const size of [0, 1, 512, 5_000_000])
+      writeFileSync(join(deep, `-${size}`), randomBytes(size), { mode: 0o750 });
+    symlinkSync(`/${'nowhere'.repeat(20)}`, at('from', 'link'));
+    symlinkSync('é'.repeat(60), at('from', 'other'));
+    const { home, far } = await connected();
+    await Promise.all([
+      sendArchive(home, membersAt(at('from'), 'x')),
+      receiveArchive(far, at('to')),
+    ]);
+    execFileSync('diff', ['-r', '--no-dereference', at('from'), at('to', 'x')]);
+    const modes = (root) => [...membersAt(root, '')].map(({ name, status }) => [name, status.mode]);
+    assert.deepEqual(modes(at('to', 'x')), modes(at('from')));
+  });
+
+  it('are refused when cut short or changed', async () => {
+    writeFileSync(at('from', 'a'), randomBytes(100_000));
+    const archive = (name) => buffer(packed(membersAt(at('from'), name)));
+    await assert.rejects(receive((await archive('x')).subarray(0, 50_000)), /damaged/);
+    const changed = await archive('y');
+    changed[50_000] ^= 1;
+    await assert.rejects(receive(changed), /damaged/);
+  });
+
+  it('are not sent when one shrinks meanwhile', async () => {
+    writeFileSync(at('from', 'a'), 'long');
+    const members = [...membersAt(at('from'), 'x')];
+    writeFileSync(at('from', 'a'), 'l');
+    await assert.rejects(buffer(packed(members)), /a has changed while it was read/);
+  });
+
+  for (const [what, heads] of Object.entries({
+    'above its directory': () => [{ name: '../from/a' }],
+    'at an absolute path': () => [{ name: at('from', 'a') }],
+    'below a link': () => [{ name: 'l', type: 'symlink', linkname: '../from' }, { name: 'l/a' }],
+    'in the place of a link': () => [
+      { name: 'l', type: 'symlink', linkname: '../from/a' },
+      { name: 'l' },
+    ],
+    'that nobody expects': () => [{ name: 'report.html' }],
+  })) {
+    it(`have none ${what}`, async () => {
+      const archive = pack();
+      for (const head of heads()) archive.entry(head, '');
+      archive.finalize();
+      await assert.rejects(
+        receive(gzipSync(await buffer(archive)), { isExpected: (name) => name !== 'report.html' }),
+        /damaged/,
+      );
+      assert.deepEqual(readdirSync(at('from')), []);
+    });
+  }
+});

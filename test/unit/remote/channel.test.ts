@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { PassThrough, Readable } from 'node:stream';
+import { setImmediate as turn } from 'node:timers/promises';
+import fc from 'fast-check';
+import { ChaosError } from '../../../src/errors.ts';
+import { relayWithHeartbeat } from '../../../src/remote/heartbeat.ts';
+import { linesOf } from '../../../src/remote/lines.ts';
+import { connected } from './connected.ts';
+
+describe('a channel to a lab host', () => {
+  it('gives what was sent before an error, then the error with its hint', async () => {
+    const { home, far } = await connected();
+    far.send(null);
+    far.close(new ChaosError('usage', 'no', { hint: 'yes' }));
+    assert.equal(await home.next(), null);
+    await assert.rejects(home.next(), { code: 'usage', message: 'no', hint: 'yes' });
+  });
+
+  it('takes an end for no answer', async () => {
+    const { home, far } = await connected();
+    far.close();
+    await assert.rejects(home.next(), /has ended the conversation/);
+  });
+
+  it('holds a sender back until it is heard, or the connection is gone', async () => {
+    const { home, far, channels } = await connected();
+    const large = 'x'.repeat(3 * 2 ** 20);
+    home.send(large);
+    const drained = home.drained();
+    assert.equal(await Promise.race([drained, turn('waits')]), 'waits');
+    await far.next();
+    assert.equal(await drained, true);
+    home.send(large);
+    const waiting = home.drained();
+    channels.fail(new Error('gone'));
+    assert.equal(await waiting, false);
+    assert.throws(() => channels.open('call', null), /gone/);
+  });
+
+  it('has the same messages wherever beats fall into them', async () => {
+    const property = fc.asyncProperty(
+      fc.array(fc.string({ unit: 'binary' })),
+      fc.integer({ min: 1, max: 9 }),
+      async (some, size) => {
+        const texts = [...some, '\0\u2028\r'];
+        const bytes = Buffer.from(texts.map((text) => `${JSON.stringify(text)}\n`).join(''));
+        const chunks = [];
+        for (let at = 0; at < bytes.length; at += size)
+          chunks.push(Buffer.from([...bytes.subarray(at, at + size), 0]));
+        const worker = { input: new PassThrough(), output: new PassThrough() };
+        assert.equal(
+          await relayWithHeartbeat(
+            { input: Readable.from(chunks), output: new PassThrough() },
+            worker,
+            3600_000,
+          ),
+          'closed',
+        );
+        const heard = [];
+        for await (const line of linesOf(worker.output.end())) heard.push(JSON.parse(line));
+        assert.deepEqual(heard, texts);
+      },
+    );
+    await fc.assert(property, { seed: 1 });
+  });
+});

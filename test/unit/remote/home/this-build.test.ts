@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { membersOfBuild } from '../../../../src/remote/home/this-build.ts';
+import { scratch } from '../../../scratch.ts';
+
+describe('what --install brings of a build', () => {
+  const { path } = scratch();
+
+  it("has its packages from among a project's, two versions of one too, and none of the others", () => {
+    const packages = {
+      chaos: {
+        dependencies: { a: '', b: '' },
+        optionalDependencies: { absent: '' },
+        devDependencies: { tool: '' },
+      },
+      'chaos/node_modules/b': {},
+      a: { dependencies: { b: '' } },
+      b: { dependencies: { a: '' } },
+      tool: {},
+    };
+    const modules = join(path(), 'node_modules');
+    for (const [name, manifest] of Object.entries(packages)) {
+      mkdirSync(join(modules, name), { recursive: true });
+      writeFileSync(join(modules, name, 'package.json'), JSON.stringify(manifest));
+    }
+    const files = [...membersOfBuild('id', join(modules, 'chaos'))].filter(({ status }) =>
+      status.isFile(),
+    );
+    assert.deepEqual(
+      files.map((file) =>
+        `${file.name} < ${relative(modules, file.path)}`.replaceAll('/package.json', ''),
+      ),
+      [
+        'id < chaos',
+        'id/node_modules/a < a',
+        'id/node_modules/b < chaos/node_modules/b',
+        'id/node_modules/a/node_modules/b < b',
+      ],
+    );
+  });
+});
