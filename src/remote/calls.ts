@@ -1,8 +1,9 @@
 import type { ImageTree } from '../image/tree.ts';
 import type { EngineMessage } from '../record/engine-message.ts';
 import type { LabReply, LabRequest } from '../record/lab-control.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { KernelName, RunFile } from '../record/run-file.ts';
 import type { InterruptSignal } from '../runner/interrupts.ts';
+import type { Place } from '../runner/place.ts';
 import type { LabText } from '../runner/read/read-lab.ts';
 import type { AskedRun, RunParts } from '../runner/run.ts';
 import type { Machine } from '../runner/turns.ts';
@@ -29,6 +30,8 @@ export interface Calls {
   readonly kernel: Call<string, string | null>;
   /** take the images of an archive in such a directory */
   readonly images: Call<string, null, Order>;
+  /** where it would run; throws where it cannot */
+  readonly place: Call<AskedRun, Place>;
   readonly parts: Call<
     AskedRun,
     Line | { readonly type: 'parts'; readonly parts: RunParts },
@@ -57,12 +60,13 @@ export interface Calls {
 
 export interface HostFacts {
   readonly machine: Machine;
-  readonly trees: readonly ImageTree[];
+  /** those that this user can take on either kernel */
+  readonly trees: Readonly<Record<KernelName, readonly ImageTree[]>>;
   /** digests */
   readonly kernels: readonly string[];
 }
 
-/** Where the lab host keeps runs; null: only until they are fetched. */
+/** Where the lab host keeps runs; null: no longer than their connection or job. */
 export type Reports = string | null;
 
 /** 'start': home has a directory for the run. 'resume': after `--pause-at`. */

@@ -5,12 +5,13 @@ import { ChaosError } from '../../errors.ts';
 import type { JobRun } from '../../remote/calls.ts';
 import type { Connection } from '../../remote/home/connection.ts';
 import { DetachedJob } from '../../remote/home/detached-job.ts';
+import { Interrupts } from '../../runner/interrupts.ts';
 import type { Cell } from '../../runner/read/cells.ts';
 import { defineCommand, type Command } from '../command.ts';
 import type { Io } from '../io.ts';
 import { RESULT_OPTIONS, type CellNote } from '../run/detach.ts';
 import type { Refused } from '../run/not-run.ts';
-import { runAsked } from '../run/run-asked.ts';
+import { forgetJunit, runAsked } from '../run/run-asked.ts';
 import { runOptions, settingsSchema, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/summary-of-all.ts';
 import { prepareJunit } from '../run/tell-outcomes.ts';
@@ -38,6 +39,7 @@ export const command: Command = defineCommand({
   onLabHost: 'parts',
   prepare(settings, io) {
     if (settings.junit !== undefined) prepareJunit(settings.junit);
+    if (settings.out !== undefined) forgetJunit(settings.out);
     prepareSummary(settings, io);
   },
   run: async (args, io, host) =>
@@ -78,19 +80,23 @@ async function attach(
     return code;
   } catch (error) {
     if (!(error instanceof ChaosError) || error !== connection.lost.reason) throw error;
-    throw new ChaosError(error.code, error.message, { hint: `it goes on there: ${again}` });
+    throw new ChaosError(error.code, error.message, { hint: `it is still there: ${again}` });
   }
 }
 
 /** Ctrl-C reaches the runs, as it does without `--detach`; whatever else ends this command leaves them alone. */
 function listenToKeys(connection: Connection, id: string): Disposable {
+  const interrupts = new Interrupts();
   // a lost connection is told by the runs
-  const stop = (): void => void connection.ask('stop', id).catch(() => undefined);
+  const send = (): void => void connection.ask('stop', id).catch(() => undefined);
+  const forwarded = connection.forward(interrupts, { send });
+  const stop = (): void => interrupts.interrupt('SIGINT');
   const leave = (): void => connection.hangUp(new ChaosError('interrupted', `left ${id}`));
   const handlers = Object.entries({ SIGINT: stop, SIGQUIT: leave, SIGHUP: leave, SIGTERM: leave });
   for (const [signal, handler] of handlers) process.on(signal, handler);
   return {
     [Symbol.dispose]() {
+      forwarded[Symbol.dispose]();
       for (const [signal, handler] of handlers) process.off(signal, handler);
     },
   };

@@ -45,7 +45,9 @@ export const command: Command = defineCommand({
     const plans = file.length === 0 ? undefined : await plansOf(file, { driver, host }, io);
     if (host === undefined) return examine({ plans, driver, fix, json }, io);
     for (const { topology } of plans ?? []) {
-      await withCaller(io, (caller) => host.bringImages(topology, driver, caller));
+      await withCaller(io, (caller) =>
+        host.bringImages(topology, { driver, kernel: 'embedded' }, caller),
+      );
     }
     const { about, on } = host.connection;
     return sendErrand(

@@ -3,6 +3,7 @@ import { ChaosError } from '../../errors.ts';
 import { defineCommand, type Command } from '../command.ts';
 import { sendErrand } from '../errand.ts';
 import { checkDriver } from '../../runner/driver.ts';
+import { runOfLab } from '../../runner/held-lab/prepare-lab.ts';
 import { bringUp } from '../lab/bring-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withCaller } from '../process-signals.ts';
@@ -70,12 +71,10 @@ export const command: Command = defineCommand({
   async run({ file, d: isBackground, name, image, driver, docker, kernel }, io, host) {
     const images = readAssignments(image, '--image');
     const lab = await readLabOrScenario(file, { driver, images, host });
-    const asked = { file, driver, docker, kernel, name: name ?? lab.topology.name };
-    if (host === undefined) return bringUp({ lab, asked, isBackground, on: '' }, io);
-    const { topology, home } = await withCaller(io, (caller) =>
-      host.sendLab(lab.topology, driver, caller),
-    );
-    const there = { lab: { ...lab, topology }, asked: { ...asked, home }, on: host.connection.on };
-    return sendErrand(host, { type: 'lab-up', ...there, isBackground }, io);
+    const asked = runOfLab(lab, { file, driver, docker, kernel, name: name ?? lab.topology.name });
+    if (host === undefined) return bringUp({ asked, isBackground, on: '' }, io);
+    const sent = await withCaller(io, (caller) => host.sendRun(asked, caller));
+    const { on } = host.connection;
+    return sendErrand(host, { type: 'lab-up', asked: sent, isBackground, on }, io);
   },
 });

@@ -58,7 +58,6 @@ async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Prom
   const asked = settings['last-failed']
     ? await failedCells(settings, io, host)
     : { ...(await askedCells(settings, io, host)), settings };
-  if (host !== undefined && settings.detach && asked.cells.length > 0)
-    return await detach(asked, host, io);
+  if (host !== undefined && settings.detach) return await detach(asked, host, io);
   return await runAsked(asked, host ?? thisMachine, io);
 }

@@ -1,12 +1,16 @@
 import { countText } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
+import { groupBy } from '../../group-by.ts';
 import type { LabHost } from '../../remote/home/lab-host.ts';
+import type { Caller } from '../../runner/caller.ts';
 import { withOwnNames, type Cell } from '../../runner/read/cells.ts';
 import { timeForName } from '../../runner/run-directory.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
+import type { AskedCells } from './asked-cells.ts';
 import type { FailedCells } from './last-failed.ts';
+import { sayAndKeep } from './not-run.ts';
 import { askedOf } from './run-cell.ts';
 import type { RunSettings } from './run-settings.ts';
 import { runsAtOnce, startOrder } from './runs-at-once.ts';
@@ -39,16 +43,16 @@ export function checkDetach(settings: RunSettings): void {
 }
 
 /** Leave runs to the lab host, and print by what they are found again. */
-export async function detach(
-  { cells: asked, refused, settings }: FailedCells,
-  host: LabHost,
-  io: Io,
-): Promise<number> {
-  const cells = withOwnNames(asked);
+export async function detach(asked: FailedCells, host: LabHost, io: Io): Promise<number> {
+  const { settings } = asked;
+  using signals = new ProcessSignals();
+  const caller = callerOf(io, signals);
+  const { cells, refused } = await thoseThatCanRun(asked, host, caller, io);
+  const code = combineExitCodes([EXIT.pass, ...refused.map((one) => one.code)]);
+  if (cells.length === 0) return code;
   const { connection, reports } = host;
   const now = new Date();
   const atOnce = runsAtOnce(cells, settings, host.machine());
-  using signals = new ProcessSignals();
   using channel = connection.open('detach', {
     id: [timeForName(now), ...(cells.length === 1 ? cells.map(({ name }) => name) : [])].join('-'),
     reports,
@@ -61,7 +65,7 @@ export async function detach(
     const { label, set, images } = cell;
     const run = await host.sendRun(
       { ...askedOf(cell, settings), invokedAt: now.toISOString() },
-      callerOf(io, signals),
+      caller,
     );
     signals.signal.throwIfAborted();
     channel.send({ asked: run, note: { label, set, images } satisfies CellNote });
@@ -74,5 +78,28 @@ export async function detach(
       `${countText(cells.length, 'run')} left to ${connection.name}; for progress and the verdict:\n  chaos attach ${id}${connection.on}\n`,
     );
   }
-  return combineExitCodes([EXIT.pass, ...refused.map(({ code }) => code)]);
+  return code;
+}
+
+/** What the lab host lacks for a scenario is said now, and not in the morning. */
+async function thoseThatCanRun(
+  asked: FailedCells,
+  host: LabHost,
+  caller: Caller,
+  io: Io,
+): Promise<AskedCells> {
+  const cells: Cell[] = [];
+  const refused = [...asked.refused];
+  for (const [file, same] of groupBy(asked.cells, ({ inputs }) => inputs.scenario.file)) {
+    const first = askedOf(same[0]!, asked.settings);
+    try {
+      await host.connection.ask('place', await host.sendRun(first, caller));
+      cells.push(...same);
+    } catch (error) {
+      if (host.lost.aborted || caller.interrupts.seen !== undefined) throw error;
+      io.err(`${file}:\n`);
+      refused.push({ scenario: first.plan.name, file, ...sayAndKeep(error, io) });
+    }
+  }
+  return { cells: withOwnNames(cells), refused };
 }

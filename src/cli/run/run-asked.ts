@@ -55,7 +55,8 @@ async function runAll(
   }
   const parent = out ?? newDirectoryUnder('reports', timeForName(new Date()));
   try {
-    if (!settings.quiet && runner.isDetached !== true) sayLoop(cells, jobs, parent, io);
+    if (!settings.quiet && runner.isDetached !== true && runner.lost?.aborted !== true)
+      sayLoop(cells, jobs, parent, io);
     const outcomes = await runCells(cells, { ...common, parent });
     tellOutcomes({ outcomes, refused }, settings, parent, io);
     return outcomes;
@@ -65,7 +66,7 @@ async function runAll(
 }
 
 /** The run that is there has one. Should the new one be refused, who collects it would take it for its result. */
-function forgetJunit(directory: string): void {
+export function forgetJunit(directory: string): void {
   if (!isRunDirectory(directory)) return;
   ifThere(undefined, () => rmSync(join(directory, 'junit.xml'), { force: true }));
 }

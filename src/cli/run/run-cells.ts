@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { ChaosError, messageOf } from '../../errors.ts';
+import { exists } from '../../host/absent.ts';
 import { headline } from '../../report/terminal.ts';
 import { visibleTexts } from '../../report/visible-texts.ts';
 import { combineExitCodes, EXIT, exitCodeOfOutcome } from '../exit-code.ts';
@@ -11,7 +12,7 @@ import { sayAndKeep } from './not-run.ts';
 import type { ProcessSignals } from '../process-signals.ts';
 import { runCell, type CellContext } from './run-cell.ts';
 import { compressEvents } from '../../runner/compress-log.ts';
-import { reportPathOf, shortPath } from '../../runner/run-directory.ts';
+import { reportPathOf, shortPath, UNFINISHED_LOOP } from '../../runner/run-directory.ts';
 import type { FinishedRun, Runner } from '../../runner/run.ts';
 import type { RunSettings } from './run-settings.ts';
 import { openRunsBoard, type RunsBoard } from './runs-board.ts';
@@ -102,7 +103,10 @@ async function keepAndSetAside(
     if (run !== undefined) kept.set(cell, run);
     if (interrupts.seen !== undefined) return kept;
   }
-  const replaced = cells.filter((cell) => !kept.has(cell));
+  // only the lab host can say whether they still stand
+  const waits = ({ name }: Cell): boolean =>
+    context.runner.lost?.aborted === true && exists(join(parent, name, UNFINISHED_LOOP));
+  const replaced = cells.filter((cell) => !kept.has(cell) && !waits(cell));
   const aside = setAside(replaced, parent, io);
   if (settings.quiet) return kept;
   if (kept.size > 0) {
@@ -133,7 +137,8 @@ async function runOrKeep(
     interrupts.exitCode === undefined
       ? undefined
       : { cell, code: interrupts.exitCode, finished: undefined, note: 'not started: interrupted' };
-  const before = interrupted();
+  // a detached run may be done already
+  const before = runner.isDetached === true ? undefined : interrupted();
   if (before !== undefined) return before;
   if (kept !== undefined) {
     const note = `kept from an interrupted loop: ran ${kept.report.run.startedAt}`;

@@ -36,7 +36,7 @@ export function tellOutcomes(
   io: Io,
 ): void {
   const finished = outcomes.flatMap((outcome) => outcome.finished ?? []);
-  if (settings.json && outcomes.length > 0) {
+  if (settings.json && (outcomes.length > 1 || finished.length > 0)) {
     const reports = finished.map((one) => one.report);
     io.out(jsonText(outcomes.length === 1 ? reports[0] : reports));
   }

@@ -5,9 +5,11 @@ import { exists } from '../../host/absent.ts';
 import { removeTree } from '../../host/remove-tree.ts';
 import { storedTrees } from '../../image/store.ts';
 import { builtKernels } from '../../kernel/find-kernel.ts';
+import { checkFaultNeeds } from '../../runner/check-faults.ts';
 import { compressEvents } from '../../runner/compress-log.ts';
 import { talkTo } from '../../runner/held-lab/lab-client.ts';
 import { findLab } from '../../runner/held-lab/lab-directory.ts';
+import { choosePlace } from '../../runner/place.ts';
 import { RECORD_FILES } from '../../runner/run-directory.ts';
 import { chooseParts } from '../../runner/run.ts';
 import { machineNow } from '../../runner/turns.ts';
@@ -35,7 +37,11 @@ export function answers(scratch: Scratch, runs: HostedRuns): Answers {
   return {
     facts(_, channel) {
       const kernels = [...builtKernels('lab'), ...builtKernels('full')].map(({ digest }) => digest);
-      channel.send({ machine: machineNow(), trees: storedTrees(environment), kernels });
+      const trees = {
+        host: storedTrees(environment, 'host'),
+        embedded: storedTrees(environment, 'embedded'),
+      };
+      channel.send({ machine: machineNow(), trees, kernels });
     },
 
     async runningLab(lab, channel) {
@@ -57,6 +63,12 @@ export function answers(scratch: Scratch, runs: HostedRuns): Answers {
       await importImages(archive, undefined, { environment, signal, progress: () => undefined });
       rmSync(archive);
       channel.send(null);
+    },
+
+    async place({ plan, place: asked, noFaults }, channel) {
+      const place = await choosePlace(plan, asked, noFaults, environment);
+      checkFaultNeeds(plan, place);
+      channel.send(place);
     },
 
     async parts(asked, channel) {

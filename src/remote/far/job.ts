@@ -101,7 +101,7 @@ export class JobDirectory {
         'cannot-run-here',
         `${this.job.id} has ended before this run was done: interrupted, killed, or by a full disk or a restart`,
         {
-          hint: 'where a logout ends all processes of a user, KillUserProcesses=no in logind.conf',
+          hint: 'if it was the logout that killed it, KillUserProcesses=no in logind.conf',
         },
       );
     }

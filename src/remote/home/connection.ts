@@ -86,7 +86,7 @@ export class Connection implements AsyncDisposable {
     };
   }
 
-  hangUp(reason: ChaosError): void {
+  hangUp(reason: Error): void {
     this.#lost.abort(reason);
     this.#channels.fail(reason);
     this.#carrier.kill('SIGKILL');
@@ -122,15 +122,16 @@ export class Connection implements AsyncDisposable {
 
   /** Its "here" is not where it is read. */
   #errorThere(error: SentError): ChaosError {
-    const { hint } = error;
-    const how = /^chaos (?!images (?:im|ex)port)/u.test(hint ?? '') ? `with${this.on}` : 'there';
-    const asRoot = `log in as root: --on root@${this.name.replace(/^ssh:\/\/|^.*@/gu, '')}`;
-    const there =
-      hint === 'sudo chaos ...'
-        ? asRoot
-        : hint?.startsWith('did you mean') === false
-          ? `${how}: ${hint}`
-          : hint;
-    return receivedError({ ...error, message: `${this.name}: ${error.message}`, hint: there });
+    const hint = error.hint === undefined ? undefined : this.#hintThere(error.hint);
+    return receivedError({ ...error, message: `${this.name}: ${error.message}`, hint });
+  }
+
+  #hintThere(hint: string): string {
+    if (hint.startsWith('did you mean') || hint.includes('--remote-reports')) return hint;
+    if (hint === 'sudo chaos ...')
+      return `log in as root: --on root@${this.name.replace(/^.*[@/]/u, '')}`;
+    const there = hint.startsWith('chaos ') ? `with${this.on}: ${hint}` : `there: ${hint}`;
+    const isBrought = /chaos (?:images (?:build|pull|import)|kernel build)/u.test(hint);
+    return isBrought ? `--install brings what this machine has; or ${there}` : there;
   }
 }

@@ -38,12 +38,14 @@ export async function followRun(
   plainName(first.run.plan.name);
   using taken = takeRunDirectory(out, plainName(first.name), caller.environment);
   const directory = prepareRunDirectory(taken.path);
+  let end: RunEnd | undefined;
   try {
     writeRunFile(directory, first.run);
-    const end = await show(news, first, follow);
+    end = await show(news, first, follow);
     return await fetchRun(connection, end, directory);
   } catch (error) {
     prepareRunDirectory(directory);
+    if (end?.stays === true) caller.say(`not fetched: ${connection.name}:${end.directory}`);
     throw error;
   }
 }
@@ -78,11 +80,8 @@ async function fetchRun(
     // a log that is a link would put a file of this machine into the report
     isExpected: (name, isLink) =>
       isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? ''),
-    modeMask: 0o777,
-  }).catch((cause: unknown) => {
-    if (!(cause instanceof ChaosError) || !end.stays) throw cause;
-    const hint = `the run was made in ${connection.name}:${end.directory}`;
-    throw new ChaosError(cause.code, cause.message, { hint, cause });
+    // no program of the lab host gets the rights of this user
+    modeMask: 0o1777,
   });
   const judged = judge(directory, { isOver: true });
   if (judged.report.digest !== end.digest) {

@@ -5,6 +5,7 @@ import { nameOf } from '../../image/store.ts';
 import type { ImageTree } from '../../image/tree.ts';
 import { usualKernels } from '../../kernel/find-kernel.ts';
 import type { Topology } from '../../lab/topology.ts';
+import type { KernelName } from '../../record/run-file.ts';
 import type { Caller } from '../../runner/caller.ts';
 import { isTreeOf } from '../../runner/images/lab-images.ts';
 import { membersAt } from '../archive.ts';
@@ -17,13 +18,14 @@ import { sendFiles } from './send-files.ts';
 export class Installer {
   readonly #connection: Connection;
   readonly #kernels: readonly string[];
-  readonly #trees: ImageTree[];
+  readonly #trees: HostFacts['trees'];
+  readonly #brought: ImageTree[] = [];
   #turn: Promise<void> = Promise.resolve();
 
   constructor(connection: Connection, { kernels, trees }: HostFacts) {
     this.#connection = connection;
     this.#kernels = kernels;
-    this.#trees = [...trees];
+    this.#trees = trees;
   }
 
   async bringKernels(say: (line: string) => void): Promise<void> {
@@ -41,16 +43,20 @@ export class Installer {
   }
 
   /** One lab after the other: runs that start at once mostly need the same. */
-  bringImages(topology: Topology, caller: Caller): Promise<void> {
-    return (this.#turn = this.#turn.then(() => this.#bringImages(topology, caller)));
+  bringImages(topology: Topology, kernel: KernelName, caller: Caller): Promise<void> {
+    return (this.#turn = this.#turn.then(() => this.#bringImages(topology, kernel, caller)));
   }
 
-  async #bringImages(topology: Topology, { environment, interrupts, say }: Caller): Promise<void> {
+  async #bringImages(
+    topology: Topology,
+    kernel: KernelName,
+    { environment, interrupts, say }: Caller,
+  ): Promise<void> {
+    const there = [...this.#trees[kernel], ...this.#brought];
     const lacking = listTrees(environment)
       .map(({ tree }) => tree)
       .filter(
-        (tree) =>
-          isTreeOf(topology, tree) && !this.#trees.some((there) => isDeepStrictEqual(there, tree)),
+        (tree) => isTreeOf(topology, tree) && !there.some((one) => isDeepStrictEqual(one, tree)),
       );
     if (lacking.length === 0) return;
     const connection = this.#connection;
@@ -64,6 +70,6 @@ export class Installer {
     using channel = connection.open('images', join(directory, 'images.tar'));
     using _forwarded = connection.forward(interrupts, channel);
     await channel.next();
-    this.#trees.push(...lacking);
+    this.#brought.push(...lacking);
   }
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { ChaosError } from '../../errors.ts';
 import { readLabLock, withAdded, writeLabLock } from '../../image/lab-lock.ts';
 import { storedTrees } from '../../image/store.ts';
 import type { ImageTree } from '../../image/tree.ts';
@@ -13,7 +14,7 @@ import type { HostFacts, Reports } from '../calls.ts';
 import { Connection } from './connection.ts';
 import { followRun } from './follow-run.ts';
 import { Installer } from './installer.ts';
-import { SentLabs, type SentLab } from './sent-labs.ts';
+import { SentLabs } from './sent-labs.ts';
 import type { ConnectOptions } from './start-far-end.ts';
 
 export interface LabHostOptions extends ConnectOptions {
@@ -30,7 +31,7 @@ export class LabHost implements LabPlace, Runner, AsyncDisposable {
   readonly #labs: SentLabs;
   readonly #installer: Installer | undefined;
 
-  /** @throws ChaosError 'cannot-run-here' | 'usage' */
+  /** One that cannot be reached is `lost` from the start: runs that were asked of it are then told like all that have no result. */
   static async connect(options: LabHostOptions, say: (line: string) => void): Promise<LabHost> {
     const connection = new Connection(options, say);
     try {
@@ -38,8 +39,14 @@ export class LabHost implements LabPlace, Runner, AsyncDisposable {
       await host.#installer?.bringKernels(say);
       return host;
     } catch (error) {
-      await connection[Symbol.asyncDispose]();
-      throw error;
+      connection.hangUp(error as Error);
+      if (!(error instanceof ChaosError) || error.code !== 'cannot-run-here') throw error;
+      const trees = { host: [], embedded: storedTrees(process.env) };
+      return new LabHost(
+        connection,
+        { machine: { cores: 1, freeMb: 0 }, trees, kernels: [] },
+        options,
+      );
     }
   }
 
@@ -51,7 +58,7 @@ export class LabHost implements LabPlace, Runner, AsyncDisposable {
     this.connection = connection;
     this.lost = connection.lost;
     this.reports = reports;
-    this.trees = [...facts.trees, ...(install ? storedTrees(process.env) : [])];
+    this.trees = [...facts.trees.embedded, ...(install ? storedTrees(process.env) : [])];
     this.#facts = facts;
     this.#labs = new SentLabs(connection);
     this.#installer = install ? new Installer(connection, facts) : undefined;
@@ -72,28 +79,29 @@ export class LabHost implements LabPlace, Runner, AsyncDisposable {
   }
 
   /** With `--install`, those that are here and not there. */
-  async bringImages(topology: Topology, driver: string, caller: Caller): Promise<void> {
+  async bringImages(
+    topology: Topology,
+    { driver, kernel }: Pick<RunParts, 'driver' | 'kernel'>,
+    caller: Caller,
+  ): Promise<void> {
     if (driver !== 'netns' || topology.attached !== undefined) return;
-    await this.#installer?.bringImages(topology, caller);
+    await this.#installer?.bringImages(topology, kernel, caller);
   }
 
-  /** Have there all that a lab needs of this machine. */
-  async sendLab(topology: Topology, driver: string, caller: Caller): Promise<SentLab> {
-    await this.bringImages(topology, driver, caller);
-    return await this.#labs.send(topology, caller.interrupts.signal);
-  }
-
-  /** The same for a run. Gives it as the lab host is to be asked for it. */
+  /** Have there all that a run needs of this machine. Gives it as the lab host is to be asked for it. */
   async sendRun(asked: AskedRun, caller: Caller): Promise<AskedRun> {
-    const { topology, home } = await this.sendLab(asked.plan.topology, asked.place.driver, caller);
+    const { topology, home } = await this.#labs.send(asked.plan.topology, caller.interrupts.signal);
     const { driver, docker, kernel, clock } = asked.place;
-    return {
+    const sent = {
       ...asked,
       plan: { ...asked.plan, topology },
       place: { driver, docker, kernel, clock },
       command: [...asked.command, ...this.connection.argv],
       home,
     };
+    if (this.#installer)
+      await this.bringImages(topology, await this.connection.ask('place', sent), caller);
+    return sent;
   }
 
   async chooseParts(asked: AskedRun, caller: Caller): Promise<RunParts> {

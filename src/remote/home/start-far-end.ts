@@ -8,6 +8,7 @@ import { linesOf } from '../lines.ts';
 import { startByOpenSsh } from '../ssh/by-openssh.ts';
 import { startBySsh2 } from '../ssh/by-ssh2.ts';
 import { hopsTo, type Destination } from '../ssh/hops.ts';
+import { LoginTalk } from '../ssh/login-talk.ts';
 import { refusalOf } from '../ssh/refusals.ts';
 import type { RemoteCommand } from '../ssh/remote-command.ts';
 import { membersOfBuild, thisBuild } from './this-build.ts';
@@ -31,7 +32,6 @@ type Told = Map<string, string>;
 const PLATFORM = `${type()} ${machine()}`;
 /** A login may take its time, however short heartbeats are. */
 const LEAST_PATIENCE_MS = 30_000;
-const MOST_SAID = 8192;
 
 /**
  * Log in, and start this very build there: all in one connection, so that nobody is asked for a password twice.
@@ -45,24 +45,19 @@ export async function startFarEnd(
   // the same to every login shell, csh and fish too
   const line = `exec sh -c 'eval "$(timeout 60 head -c ${script.length})"'`;
   const hops = hopsTo(options);
-  const bySsh2 = await startBySsh2(hops, line);
+  const talk = new LoginTalk(say);
+  const bySsh2 = await startBySsh2(hops, line, talk.hear);
   const command = typeof bySsh2 === 'string' ? startByOpenSsh(hops, line) : bySsh2;
-  let said = '';
-  const hear = (text: string): void => {
-    said = `${said}${text}`.slice(-MOST_SAID);
-    // a hardware key waits to be touched
-    if (text.startsWith('Confirm user presence')) say(text.trim());
-  };
-  command.errors.setEncoding('utf8').on('data', hear);
+  command.errors.setEncoding('utf8').on('data', talk.hear);
   // an end that comes too early is explained below
   command.output.on('error', () => undefined).write(script);
-  const told = await followStart(command, options, { say, hear });
+  const told = await followStart(command, options, talk, say);
   const directory = told.get('starts');
   if (directory === undefined) {
     await command.ended;
-    throw told.size === 0 ? refusalOf(hops, said) : notStarted(told, said, options);
+    throw told.size === 0 ? refusalOf(hops, talk.text) : notStarted(told, talk.text, options);
   }
-  command.errors.off('data', hear);
+  command.errors.off('data', talk.hear);
   const by = typeof bySsh2 === 'string' ? `the system's ssh (${bySsh2})` : 'ssh2';
   const way = hops.map(({ user, host, port }) => `${user}@${host}:${port}`).join(' > ');
   return { command, about: `${way}, by ${by}; this build is in ${directory}` };
@@ -80,7 +75,8 @@ function startScript({ install, timeoutMs }: ConnectOptions): Buffer {
 async function followStart(
   command: RemoteCommand,
   { name, timeoutMs }: ConnectOptions,
-  { say, hear }: Readonly<Record<'say' | 'hear', (text: string) => void>>,
+  talk: LoginTalk,
+  say: (line: string) => void,
 ): Promise<Told> {
   const told: Told = new Map();
   const heard = command.input.pipe(new PassThrough());
@@ -96,7 +92,8 @@ async function followStart(
       silence.refresh();
       const [, word, rest = ''] = /^chaos-host: (\S+) ?(.*)$/u.exec(line) ?? [];
       if (word !== undefined) told.set(word, rest);
-      else if (line !== '') hear(`${line}\n`);
+      else if (line !== '') talk.hear(`${line}\n`);
+      if (word === 'base') talk.loggedIn();
       if (word === 'starts') break;
       if (word !== 'send') continue;
       say(`${name}: installs ${lacking(told).join(' and ')} in ${told.get('base') ?? ''}`);
@@ -148,7 +145,7 @@ function notStarted(told: Told, said: string, { name, install }: ConnectOptions)
     const isFull = /No space left|quota exceeded|Wrote only/u.test(said);
     const why = isFull
       ? 'no space left'
-      : said.trim().split(/\r?\n/u)[0] || 'the connection was closed';
+      : said.trim().split('\n').slice(-3).join('; ') || 'the connection was closed';
     return new ChaosError(
       'cannot-run-here',
       `${name}: chaos cannot be installed in ${base}: ${why}`,

@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
 import { dieWithUs } from '../../host/die-with-us.ts';
 import { commandText } from '../../report/figures.ts';
 import { connectTimeoutSeconds, type Hop } from './hops.ts';
@@ -34,7 +35,7 @@ export function startByOpenSsh(hops: readonly Hop[], command: string): RemoteCom
     output: child.stdin,
     errors: child.stderr,
     ended,
-    mayAsk: !detached,
+    mayAsk: !detached && hasSomebodyToAsk(),
   };
 }
 
@@ -57,4 +58,13 @@ function sshTo(hops: readonly Hop[], flags: readonly string[]): readonly string[
 function hasMaster(hops: readonly Hop[]): boolean {
   const [, ...argv] = sshTo(hops, ['-O', 'check']);
   return spawnSync('ssh', argv).status === 0;
+}
+
+function hasSomebodyToAsk(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', 'r'));
+    return true;
+  } catch {
+    return process.env['SSH_ASKPASS'] !== undefined;
+  }
 }

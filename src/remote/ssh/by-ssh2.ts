@@ -1,10 +1,13 @@
 import ssh2, { type Algorithms, type Client, type ClientChannel, type ConnectConfig } from 'ssh2';
-import { messageOf } from '../../errors.ts';
+import { ChaosError, messageOf } from '../../errors.ts';
 import { connectTimeoutSeconds, type Hop } from './hops.ts';
 import { identitiesFor } from './identities.ts';
 import { knownKeys, type KnownKey } from './known-hosts.ts';
 import { notReached } from './refusals.ts';
 import type { RemoteCommand } from './remote-command.ts';
+
+/** An agent may ask before it signs: as long as sshd waits for that (LoginGraceTime). */
+const LOGIN_MS = 120_000;
 
 /** What ssh2 would silently do without. */
 const OF_OPENSSH_ALONE = [
@@ -27,6 +30,7 @@ const OF_OPENSSH_ALONE = [
 export async function startBySsh2(
   hops: readonly Hop[],
   command: string,
+  onBanner: (text: string) => void,
 ): Promise<RemoteCommand | string> {
   const clients: Client[] = [];
   try {
@@ -35,16 +39,17 @@ export async function startBySsh2(
       const before = clients.at(-1);
       const sock =
         before &&
-        (await opened((done) => before.forwardOut('127.0.0.1', 0, hop.host, hop.port, done)));
+        (await opened(hop, (done) => before.forwardOut('127.0.0.1', 0, hop.host, hop.port, done)));
       const client = new ssh2.Client();
       clients.push(client);
-      await logIn(client, { ...config, ...(sock && { sock }) });
+      await logIn(client.on('banner', onBanner), hop, { ...config, ...(sock && { sock }) });
     }
-    const channel = await opened((done) => clients.at(-1)?.exec(command, done));
+    const channel = await opened(hops.at(-1)!, (done) => clients.at(-1)?.exec(command, done));
     const ended = new Promise((resolve) => channel.once('close', resolve));
     return { input: channel, output: channel, errors: channel.stderr, ended, mayAsk: false };
   } catch (error) {
     for (const client of clients.toReversed()) client.end();
+    if (error instanceof ChaosError) throw error;
     const { level = '' } = error as { level?: string };
     const hop = hops[clients.length - 1];
     if (hop !== undefined && ['client-socket', 'client-dns', 'client-timeout'].includes(level)) {
@@ -72,7 +77,7 @@ async function configOf(hop: Hop): Promise<ConnectConfig> {
     username: hop.user,
     forceIPv4: family === 'inet',
     forceIPv6: family === 'inet6',
-    readyTimeout: connectTimeoutSeconds(hop) * 1000,
+    readyTimeout: LOGIN_MS,
     algorithms: algorithmsOf(hop, known),
     // without it ssh2 takes any key
     hostVerifier: (key: Buffer) => known.some(({ base64 }) => base64 === key.toString('base64')),
@@ -97,8 +102,9 @@ function algorithmsOf(hop: Hop, known: readonly KnownKey[]): Algorithms {
   };
 }
 
-function logIn(client: Client, config: ConnectConfig): Promise<void> {
+function logIn(client: Client, hop: Hop, config: ConnectConfig): Promise<void> {
   return new Promise((resolve, reject) => {
+    client.on('handshake', awaitAnswer(hop, reject));
     // a later error closes the channel, too
     client.on('ready', resolve).on('error', reject);
     client.on('close', () => reject(new Error('the connection was closed')));
@@ -107,9 +113,25 @@ function logIn(client: Client, config: ConnectConfig): Promise<void> {
 }
 
 function opened(
+  hop: Hop,
   open: (done: (error: Error | undefined, channel: ClientChannel) => void) => void,
 ): Promise<ClientChannel> {
   return new Promise((resolve, reject) => {
-    open((error, channel) => (error ? reject(error) : resolve(channel)));
+    const answered = awaitAnswer(hop, reject);
+    open((error, channel) => {
+      answered();
+      if (error) reject(notReached(hop, error.message));
+      else resolve(channel);
+    });
   });
+}
+
+/** Gives what is to be called when it has come. */
+function awaitAnswer(hop: Hop, reject: (error: Error) => void): () => void {
+  const seconds = connectTimeoutSeconds(hop);
+  const timer = setTimeout(
+    () => reject(notReached(hop, `no answer within ${seconds} s`)),
+    seconds * 1000,
+  );
+  return () => clearTimeout(timer);
 }

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { userInfo } from 'node:os';
 import { ChaosError } from '../../errors.ts';
 import { groupBy } from '../../group-by.ts';
 
@@ -36,7 +37,8 @@ export function hopsTo({ name, configFile }: Destination): readonly Hop[] {
       });
     }
     // of a list only the first one is reached by its own ProxyJump
-    names = hops[0]?.values('proxyjump')[0]?.split(',') ?? [];
+    const first = hops[0]!;
+    names = first.values('proxyjump').flatMap((list) => expanded(list, first).split(','));
   }
   return hops;
 }
@@ -72,6 +74,22 @@ function resolveHop(name: string, configFile: string | undefined): Hop {
 
 /** OpenSSH itself would wait for minutes. */
 export function connectTimeoutSeconds(hop: Hop): number {
-  const [seconds = 'none'] = hop.values('connecttimeout');
-  return seconds === 'none' ? 20 : Number(seconds);
+  return Number(hop.values('connecttimeout')[0]) || 20;
+}
+
+/** The usual TOKENS of ssh_config(5). With another a key file is not found, and left to OpenSSH. */
+export function expanded(text: string, hop: Hop): string {
+  const { host, port, user } = hop;
+  const { homedir, username } = userInfo();
+  const tokens: Readonly<Record<string, string>> = {
+    '~': homedir,
+    '%d': homedir,
+    '%u': username,
+    '%h': host,
+    '%n': hop.values('host')[0] ?? host,
+    '%p': String(port),
+    '%r': user,
+    '%%': '%',
+  };
+  return text.replaceAll(/^~(?=\/)|%./gu, (token) => tokens[token] ?? token);
 }

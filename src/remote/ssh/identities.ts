@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import ssh2, { type AnyAuthMethod, type IdentityCallback, type ParsedKey } from 'ssh2';
 import { ifThere } from '../../host/absent.ts';
-import type { Hop } from './hops.ts';
+import { expanded, type Hop } from './hops.ts';
 
 /** The keys that OpenSSH would offer to a host, as far as nobody has to be asked for anything: the agent's, then files. */
 export async function identitiesFor(hop: Hop): Promise<AnyAuthMethod[]> {
@@ -35,21 +34,6 @@ function isAmong(key: ParsedKey, keys: readonly ParsedKey[]): boolean {
 function keyIn(file: string): ParsedKey | undefined {
   const key = ifThere(undefined, () => ssh2.utils.parseKey(readFileSync(file)));
   return key instanceof Error ? undefined : key;
-}
-
-/** The usual TOKENS of ssh_config(5). With another the file is not found, and left to OpenSSH. */
-function expanded(path: string, { host, port, user }: Hop): string {
-  const { homedir, username } = userInfo();
-  const tokens: Readonly<Record<string, string>> = {
-    '~': homedir,
-    '%d': homedir,
-    '%u': username,
-    '%h': host,
-    '%p': String(port),
-    '%r': user,
-    '%%': '%',
-  };
-  return path.replaceAll(/^~(?=\/)|%./gu, (token) => tokens[token] ?? token);
 }
 
 function agentSocket(hop: Hop): string {

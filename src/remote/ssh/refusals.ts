@@ -17,9 +17,10 @@ export function refusalOf(hops: readonly Hop[], said: string): ChaosError {
   const [, unknown] = /host key is known for (\S+) and you/u.exec(said) ?? [];
   if (unknown !== undefined) {
     const hop = hopOf(unknown);
+    const forgets = ['/dev/null', 'none'].includes(hop.values('userknownhostsfile')[0] ?? 'none');
     return refusal(
       `the host key of ${hop.name} is unknown: known_hosts has none for ${unknown}`,
-      `log in once, and compare the fingerprint with what its administrator says: ${sshTo(hop)}`,
+      `${forgets ? 'give it a UserKnownHostsFile that keeps keys; ' : ''}log in once, and compare the fingerprint with what its administrator says: ${sshTo(hop)}`,
     );
   }
   const [, revoked] = /host key for (\S+) (?:was|is marked as) revoked/iu.exec(said) ?? [];
@@ -51,7 +52,10 @@ export function refusalOf(hops: readonly Hop[], said: string): ChaosError {
       `see to the name of the user; for your key: ssh-add, or ${commandText(['ssh-copy-id', ...hop.argv])}`,
     );
   }
-  const lines = said.split(/\r?\n/u).filter((line) => line.trim() !== '');
+  // only the first one is connected to from here
+  const [, why] = /^ssh: ((?:connect to host|Could not resolve).*)/mu.exec(said) ?? [];
+  if (why !== undefined) return notReached(hops[0] ?? last, why);
+  const lines = said.split('\n').filter((line) => line.trim() !== '');
   return notReached(last, lines.slice(-4).join('; ') || 'the connection was closed');
 }
 

@@ -3,12 +3,12 @@ import { ChaosError } from '../../errors.ts';
 import { removeTree } from '../../host/remove-tree.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { Caller, Home } from '../caller.ts';
+import type { Caller } from '../caller.ts';
 import { prepareDocker } from '../docker/run-docker.ts';
 import type { AskedPlace } from '../driver.ts';
 import { fillRunDirectory, type PreparedRun } from '../fill-run-directory.ts';
 import type { LabText } from '../read/read-lab.ts';
-import { chooseParts } from '../run.ts';
+import { chooseParts, type AskedRun } from '../run.ts';
 import { makeLabsDirectory, takeLabName } from './lab-directory.ts';
 
 export interface PreparedLab extends PreparedRun {
@@ -20,31 +20,31 @@ export interface AskedLab extends Omit<AskedPlace, 'clock'> {
   readonly name: string;
   /** as the user named it: a lab file or a scenario */
   readonly file: string;
-  readonly home?: Home;
 }
 
-/** A lab without a scenario: a run that stops where its lab is up. This has its first steps, `holdLab` the others. */
-export async function prepareLab(
+/** A lab without a scenario: a run that stops where its lab is up. */
+export function runOfLab(
   { text, topology }: LabText,
-  asked: AskedLab,
-  caller: Caller,
-): Promise<PreparedLab> {
+  { name, file, driver, docker, kernel }: AskedLab,
+): AskedRun {
   if (topology.attached !== undefined) {
     throw new ChaosError('usage', `the lab ${topology.attached.lab} is up already`, {
       hint: 'containerlab inspect',
     });
   }
-  const { name, file, driver, docker, kernel, home } = asked;
-  const command = ['chaos', 'lab', 'up', file, '--driver', driver];
-  const parts = await chooseParts(
-    {
-      ...{ name, plan: planOfLab(topology), scenarioText: '', labText: text },
-      ...{ noFaults: true, pauseAt: null, command, home },
-      // people work with it in their own time
-      place: { driver, docker, kernel, clock: 'real' },
-    },
-    caller,
-  );
+  return {
+    ...{ name, plan: planOfLab(topology), scenarioText: '', labText: text },
+    ...{ noFaults: true, pauseAt: null },
+    // people work with it in their own time
+    place: { driver, docker, kernel, clock: 'real' },
+    command: ['chaos', 'lab', 'up', file, '--driver', driver],
+  };
+}
+
+/** The first steps of such a run; `holdLab` has the others. */
+export async function prepareLab(asked: AskedRun, caller: Caller): Promise<PreparedLab> {
+  const { name, command, home } = asked;
+  const parts = await chooseParts(asked, caller);
   const path = join(makeLabsDirectory(caller.environment), name);
   const lock = takeLabName(path);
   if (lock === undefined) {

@@ -32,7 +32,7 @@ describe('commands with --on', () => {
     await rack.sh(
       'laptop',
       `mkdir -p 'étc x/closed' && cd 'étc x'
-      printf 'a\\r\\n' >a.conf; : >empty; install /dev/null script; mkfifo pipe
+      printf 'a\\r\\n' >a.conf; : >empty; install /dev/null script; mkfifo pipe; mkdir -m 1777 tmp
       echo followed >../outside; ln -s ../outside link; ln -s /srv/only-there/file closed/dangling; chmod 555 closed
       echo not-to-be-sent >../beside
       cd .. && git init -q && git -c user.name=x -c user.email=x@x commit -q --allow-empty -m x`,
@@ -188,7 +188,11 @@ describe('commands with --on', () => {
       kill('laptop', /carrier-main/);
       refused(await loop.ended, 69, /is lost/);
       assert.match((await loop.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);
+      refused(await rack.chaos(`${words}:9`), 69, /cannot be reached/);
       assert.match(passed(await rack.chaos(words)).err, /1 of 2 runs are kept/);
+      // nothing of a whole loop is taken for the result of the next
+      refused(await rack.chaos(`${words}:9`), 69, /cannot be reached/);
+      assert.equal(await rack.sh('laptop', 'find loop -name junit.xml'), '');
     });
   });
 
@@ -220,7 +224,7 @@ describe('commands with --on', () => {
         await rack.chaos('run two-nodes.yml --frames --on labhost --out /tmp/small'),
         69,
         /^chaos: no space left: \/tmp\/small\//m,
-        /hint: .*labhost:\/srv\/lab\/reports\/\d/,
+        /not fetched: labhost:\/srv\/lab\/reports\/\d/,
       );
       assert.deepEqual(rack.list('/tmp/small'), []);
     });
@@ -266,15 +270,26 @@ describe('commands with --on', () => {
       passed(await rack.chaos(`${endless('real')} --detach --remote-reports none`));
       const left = await ready(rack.begin('attach --on labhost'));
       process.kill(-left.child.pid, 'SIGQUIT');
-      refused(await left.ended, 130, /it goes on there: chaos attach \S+ --on labhost/);
+      refused(await left.ended, 130, /it is still there: chaos attach \S+ --on labhost/);
       const lost = await ready(rack.begin('attach --on labhost'));
       kill('lab', /^sshd/);
-      refused(await lost.ended, 69, /is lost/, /it goes on there/);
+      refused(await lost.ended, 69, /is lost/, /it is still there/);
       const last = await ready(rack.begin('attach --on labhost --out out'));
       process.kill(-last.child.pid, 'SIGINT');
       refused(await last.ended, 130, /interrupted: the engine heals/);
       assert.equal(outcomeOf('out'), 'inconclusive');
       await rack.nothingIsLeft();
+    });
+
+    it('are refused at once where the lab host cannot make them', async () => {
+      refused(
+        await rack.chaos(
+          'run two-nodes.yml --driver containerlab --docker host --on labhost --detach',
+        ),
+        69,
+        /labhost: .*no daemon answers/,
+      );
+      assert.deepEqual(rack.leftBehind(), []);
     });
 
     it('have no verdict when they were killed', async () => {

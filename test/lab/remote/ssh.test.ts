@@ -38,7 +38,7 @@ describe('the way to a lab host', () => {
   }
 
   it('is found by ssh2 as OpenSSH would: ports, aliases, jump hosts, hashed names', async () => {
-    configure('Host far', 'HostName 127.0.0.1', 'ProxyJump behind,old');
+    configure('Host far', 'HostName 127.0.0.1', 'ProxyJump behind,%r@%h:2203');
     for (const host of [`lab@127.0.0.1:${PORTS.jump}`, 'far']) {
       assert.equal(passed(await bySsh2(host)).out, 'two-nodes.yml: valid\n');
     }
@@ -76,7 +76,7 @@ describe('the way to a lab host', () => {
     refused(
       await validate('labhost', typing('wrong')),
       69,
-      /^chaos: labhost does not let lab in: a wrong password/,
+      /^chaos: labhost does not let lab in: a wrong password/m,
       /ssh-copy-id/,
     );
   });
@@ -130,14 +130,33 @@ describe('the way to a lab host', () => {
   it('names a host that does not answer, and leaves no result of an earlier command', async () => {
     rack.write('junit.xml', 'of last night');
     refused(
-      await rack.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml'),
+      await rack.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml --json'),
       69,
       /127.0.0.1:9 cannot be reached: .*refused/,
     );
-    assert.deepEqual(rack.list('.'), ['two-nodes.clab.yml', 'two-nodes.yml']);
+    assert.match(rack.read('junit.xml'), /<error .*cannot be reached/);
+    configure('PubkeyAuthentication no', 'Host jump', 'Port 9');
+    refused(await validate('behind'), 69, /jump cannot be reached: .*refused/);
     configure('ConnectTimeout 1');
     await rack.cut();
-    refused(await validate('labhost'), 69, /labhost cannot be reached: Timed out/);
+    refused(await validate('labhost'), 69, /labhost cannot be reached: no answer within 1 s/);
+  });
+
+  it('shows what a login waits for', async () => {
+    configure(`ProxyCommand sh -c 'echo open this address >&2; exec cat 3>&1 >/dev/null'`);
+    const waiting = rack.begin(`${WORDS} labhost`);
+    await waiting.says(/^open this address/);
+    waiting.child.kill('SIGTERM');
+    await rack.nothingIsLeft();
+  });
+
+  it('waits for an agent that asks, longer than for a host', async () => {
+    rack.write('confirm', '#!/bin/sh\nsleep 4\n', 0o755);
+    const asking = { SSH_ASKPASS: `${rack.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
+    await rack.beginProgram('ssh-agent -D -a agent.sock', asking).says(/SSH_AUTH_SOCK/);
+    await rack.sh('laptop', 'SSH_AUTH_SOCK=agent.sock ssh-add -c');
+    configure('ConnectTimeout 3');
+    passed(await bySsh2('labhost', { SSH_AUTH_SOCK: 'agent.sock' }));
   });
 
   it('bears a login that talks', async () => {
