@@ -3,6 +3,7 @@ import { beside } from './beside.ts';
 import { chain } from './chain.ts';
 import { driversOfLabs } from './drivers.ts';
 import { edges } from './edges.ts';
+import { labHost } from './lab-host.ts';
 import { mininet } from './mininet.ts';
 import { clusters, pace } from './pace.ts';
 import { reportOfMany } from './report.ts';
@@ -21,6 +22,7 @@ const benchmarks: readonly Benchmark[] = [
   throughput,
   edges,
   reportOfMany,
+  labHost,
 ];
 
 const argv = process.argv.slice(2);

@@ -14,7 +14,7 @@ find_chaos() {
     its=$(cat "$chaos/dist/build-id" 2>/dev/null)
     [ "$its" != "$build" ] || return 0
     version=$(sed -n 's/.*"version": *"\([^"]*\)".*/\1/p' "$chaos/package.json")
-    others=${others:-"$version${its:+ (build $its)} in $chaos"}
+    others=${others:-"$version (build ${its:-without --on}) in $chaos"}
   done
   return 1
 }
@@ -42,6 +42,8 @@ take() (
   trap 'exit 1' HUP INT PIPE TERM
   # of one that was killed
   find "$base" -maxdepth 1 -name '.new.*' -mtime +0 -exec rm -rf {} +
+  # tar would go on to the end of the archive
+  [ "$(($(stat -f -c '%a * %S' "$new")))" -ge "$((lacks_mb << 20))" ] || { echo No space left >&2 && exit 1; }
   say send
   pieces | LC_ALL=C tar -xzm --no-same-owner -f - -C "$new" || exit
   # another command may have been faster
@@ -49,10 +51,10 @@ take() (
 )
 
 say base "$base"
-lacks=
-find_chaos || { lacks=yes && say lacks-chaos "$others"; }
-find_node || { lacks=yes && say lacks-node "$(node --version 2>/dev/null)"; }
-if [ -n "$lacks" ]; then
+lacks_mb=0
+find_chaos || { lacks_mb=50 && say lacks-chaos "$others"; }
+find_node || { lacks_mb=$((lacks_mb + 100)) && say lacks-node "$(node --version 2>/dev/null)"; }
+if [ "$lacks_mb" != 0 ]; then
   [ "$(uname -sm)" = "$platform" ] || { say platform "$(uname -sm)" && exit 69; }
   [ "$install" = yes ] && take && find_chaos || exit 69
   # it says why it does not start

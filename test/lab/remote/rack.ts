@@ -37,8 +37,9 @@ export class Rack {
   /** where commands of the laptop are run */
   directory = '/srv/laptop';
 
-  /** @param firstId of its users: no other rack has them */
-  static async start(firstId: number): Promise<Rack> {
+  static async start(): Promise<Rack> {
+    // far above the users of a machine and their sub-ids, and of no other rack
+    const firstId = 2_100_000_000 + 3 * process.pid;
     const users = ['laptop', 'lab', 'new'].map((name, at) => ({
       name,
       id: firstId + at,
@@ -228,16 +229,23 @@ export class Rack {
   }
 }
 
+export function whyNoRack(): string | undefined {
+  const isAble =
+    process.getuid?.() === 0 && existsSync('/usr/sbin/sshd') && builtKernels().length > 0;
+  return isAble
+    ? undefined
+    : 'a lab host needs root, sshd and the embedded kernel: ./setup --tests';
+}
+
 /** In a suite: one rack, reset for each test, which are skipped where none can be had. */
 export function withRack(give: (rack: Rack) => void) {
   let rack: Rack;
   before(async function () {
-    if (process.getuid?.() !== 0 || !existsSync('/usr/sbin/sshd') || builtKernels().length === 0) {
-      console.log('a lab host needs root, sshd and the embedded kernel: ./setup --tests');
+    if (whyNoRack() !== undefined) {
+      console.log(whyNoRack());
       this.skip();
     }
-    // far above the users of a machine and their sub-ids
-    give((rack = await Rack.start(2_100_000_000 + 3 * process.pid)));
+    give((rack = await Rack.start()));
   });
   beforeEach(() => rack.reset());
   after(() => rack?.remove());

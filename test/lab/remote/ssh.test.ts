@@ -183,7 +183,7 @@ describe('the way to a lab host', () => {
       refused(
         await rack.chaos('run two-nodes.yml --on old'),
         69,
-        /old has another version of chaos, 0\.0\.9 in \/srv\/old, where this is \d/,
+        /old has another version of chaos, 0\.0\.9 .* in \/srv\/old, where this is \d/,
         /--install/,
       );
       assert.deepEqual(rack.list('/srv/new'), ['run']);
