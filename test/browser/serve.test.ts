@@ -84,10 +84,16 @@ describe('chaos serve in a browser', function () {
     await page.evaluate('window.scrollTo(0, 500)');
     await page.evaluate('document.body.dataset.mark = "same"');
     const axis = await page.locator('.tl-axis text').allTextContents();
-    const before = await textOf(page, '.live');
+    const labTime = async () => /[\d.]+ s of lab time/.exec(await textOf(page, '.live'))[0];
+    const before = await labTime();
     writeUntil(0.8);
-    await waitUntil(page, (old) => !document.querySelector('.live')?.textContent?.includes(old), before.replace('Running: ', '')); // prettier-ignore
-    await page.waitForTimeout(200);
+    await waitUntil(
+      page,
+      (old) => !document.querySelector('.live').textContent.includes(old),
+      before,
+    );
+    // the line says it before the page has it
+    await page.waitForSelector(`.hero:has-text("${await labTime()}")`);
     assert.equal(await page.evaluate('document.body.dataset.mark'), 'same');
     assert.deepEqual(await page.locator('.tl-axis text').allTextContents(), axis);
     assert.equal(await page.getByRole('searchbox').first().inputValue(), 'masters');
