@@ -11,6 +11,7 @@ import { runAsked } from '../run/run-asked.ts';
 import { runOptions, settingsSchema, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/summary-of-all.ts';
 import { prepareJunit } from '../run/tell-outcomes.ts';
+import { sayError } from '../say-error.ts';
 
 export const command: Command = defineCommand({
   name: 'run',
@@ -58,6 +59,8 @@ async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Prom
   const asked = settings['last-failed']
     ? await failedCells(settings, io, host)
     : { ...(await askedCells(settings, io, host)), settings };
+  // no run would say it, and it may be why a lab was refused: its images are not known
+  if (host?.lost.aborted === true && asked.cells.length === 0) sayError(host.lost.reason, io);
   if (host !== undefined && settings.detach) return await detach(asked, host, io);
   return await runAsked(asked, host ?? thisMachine, io);
 }

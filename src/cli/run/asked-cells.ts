@@ -13,6 +13,11 @@ export interface AskedCells {
   readonly refused: readonly Refused[];
 }
 
+export interface AskedRuns extends AskedCells {
+  /** with the directory that they go to */
+  readonly settings: RunSettings;
+}
+
 /** Every run that files, seeds and parameters ask for, and scenarios of which none can be made. */
 export async function askedCells(
   settings: RunSettings,

@@ -8,8 +8,7 @@ import { timeForName } from '../../runner/run-directory.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
-import type { AskedCells } from './asked-cells.ts';
-import type { FailedCells } from './last-failed.ts';
+import type { AskedCells, AskedRuns } from './asked-cells.ts';
 import { sayAndKeep } from './not-run.ts';
 import { askedOf } from './run-cell.ts';
 import type { RunSettings } from './run-settings.ts';
@@ -43,7 +42,7 @@ export function checkDetach(settings: RunSettings): void {
 }
 
 /** Leave runs to the lab host, and print by what they are found again. */
-export async function detach(asked: FailedCells, host: LabHost, io: Io): Promise<number> {
+export async function detach(asked: AskedRuns, host: LabHost, io: Io): Promise<number> {
   const { settings } = asked;
   using signals = new ProcessSignals();
   const caller = callerOf(io, signals);
@@ -83,7 +82,7 @@ export async function detach(asked: FailedCells, host: LabHost, io: Io): Promise
 
 /** What the lab host lacks for a scenario is said now, and not in the morning. */
 async function thoseThatCanRun(
-  asked: FailedCells,
+  asked: AskedRuns,
   host: LabHost,
   caller: Caller,
   io: Io,

@@ -13,16 +13,11 @@ import type { LabPlace } from '../../runner/read/read-lab.ts';
 import { findHistory } from '../../runner/read-history.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
 import type { Io } from '../io.ts';
-import { askedCells, type AskedCells } from './asked-cells.ts';
+import { askedCells, type AskedCells, type AskedRuns } from './asked-cells.ts';
 import { findScenarios } from './find-scenarios.ts';
 import { topOf } from './index-of-all.ts';
 import type { Refused } from './not-run.ts';
 import type { RunSettings } from './run-settings.ts';
-
-export interface FailedCells extends AskedCells {
-  /** with the directory that they go to */
-  readonly settings: RunSettings;
-}
 
 /** A run that is to be made again. */
 interface Again {
@@ -41,7 +36,7 @@ export async function failedCells(
   settings: RunSettings,
   io: Io,
   host?: LabPlace,
-): Promise<FailedCells> {
+): Promise<AskedRuns> {
   refuseOthers(settings);
   const top = topOf(settings.out, true, io.cwd) ?? io.cwd;
   const { runs, notRun = [] } = exists(top) ? findHistory(top).data : { runs: [] };

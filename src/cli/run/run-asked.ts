@@ -8,9 +8,9 @@ import { thisMachine, type Runner } from '../../runner/run.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { ProcessSignals } from '../process-signals.ts';
+import type { AskedRuns } from './asked-cells.ts';
 import { awaitKernel } from './await-kernel.ts';
 import { indexOfAll } from './index-of-all.ts';
-import type { FailedCells } from './last-failed.ts';
 import { removeNights } from './remove-nights.ts';
 import { runCells, type CellOutcome } from './run-cells.ts';
 import { runsAtOnce } from './runs-at-once.ts';
@@ -19,7 +19,7 @@ import { tellOutcomes } from './tell-outcomes.ts';
 
 /** The runs of a command, and all that is said and written of them together. Gives the exit code. */
 export async function runAsked(
-  { cells, refused, settings }: FailedCells,
+  { cells, refused, settings }: AskedRuns,
   runner: Runner,
   io: Io,
 ): Promise<number> {
@@ -38,7 +38,7 @@ export async function runAsked(
 }
 
 async function runAll(
-  { cells, refused, settings }: FailedCells,
+  { cells, refused, settings }: AskedRuns,
   runner: Runner,
   io: Io,
 ): Promise<CellOutcome[]> {

@@ -10,12 +10,14 @@ export async function sendFiles(
   signal?.throwIfAborted();
   using channel = connection.open('files', null);
   const abort = (): void => channel.close();
-  signal?.addEventListener('abort', abort);
+  // of its own: Node warns of a signal with more than ten listeners
+  const own = signal && AbortSignal.any([signal]);
+  own?.addEventListener('abort', abort);
   try {
     await sendArchive(channel, members);
     signal?.throwIfAborted();
     return await channel.next();
   } finally {
-    signal?.removeEventListener('abort', abort);
+    own?.removeEventListener('abort', abort);
   }
 }
