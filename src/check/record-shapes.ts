@@ -138,6 +138,14 @@ const EVENTS: Shapes<RunEvent> = {
     ...{ probe: text, since: number, sent: number, received: number, late: number },
     ...{ delayMinNs: number, delayMeanNs: number, delayMaxNs: number },
   },
+  'routing-step': {
+    ...{ node: text, protocol: text, what: text, since: number },
+    stage: oneOf('detected', 'flooded', 'computed', 'in-zebra'),
+  },
+  'routing-timers': {
+    ...{ node: text, protocol: text },
+    timers: listOf(fields({ name: text, valueNs: number })),
+  },
   'store-request': {
     ...{ ledger: text, client: text, member: text, since: number },
     ...{ told: oneOf('acked', 'failed', 'unknown'), problem: optional(text) },

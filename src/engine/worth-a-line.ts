@@ -51,6 +51,8 @@ export function isWorthALine(plan: Plan): (event: RunEvent) => boolean {
       case 'frame':
       case 'frames-left-out':
       case 'probe':
+      case 'routing-step':
+      case 'routing-timers':
       case 'store-request':
       case 'store-closed':
         return false;

@@ -2,6 +2,7 @@ import type { Dimension } from '../scenario/quantity.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { LabEvent } from './lab-events.ts';
 import type { StoreClosed, StoreContent, StoreRequest } from './ledger-events.ts';
+import type { RoutingStep, RoutingTimers } from './routing-events.ts';
 import type {
   ActDone,
   ConditionState,
@@ -54,6 +55,8 @@ export type RunEventBody =
   | FrameSeen
   | FramesLeftOut
   | ProbeSecond
+  | RoutingStep
+  | RoutingTimers
   | StoreRequest
   | StoreContent
   | StoreClosed

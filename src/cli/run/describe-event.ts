@@ -57,6 +57,8 @@ export function describeEvent(event: RunEvent, shown?: string): string | undefin
     case 'frame':
     case 'frames-left-out':
     case 'probe':
+    case 'routing-step':
+    case 'routing-timers':
     case 'store-request':
     case 'store-closed':
       return undefined;

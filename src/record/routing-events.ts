@@ -1,0 +1,28 @@
+export type RoutingProtocol = 'ospf' | 'ospf6' | 'isis' | 'bgp' | 'bfd' | 'zebra';
+
+/**
+ * detected: a neighbour or session went, or came fully up. flooded: news (LSA, LSP, UPDATE) was made or taken in.
+ * computed: SPF or the choice of best paths ran. in-zebra: zebra was handed a route, or its withdrawal.
+ */
+export type RoutingStage = 'detected' | 'flooded' | 'computed' | 'in-zebra';
+
+/** What a routing daemon did on the way from a change of the network to new routes, by its own word. */
+export interface RoutingStep {
+  readonly type: 'routing-step';
+  readonly node: string;
+  readonly protocol: RoutingProtocol;
+  readonly stage: RoutingStage;
+  /** for people: 'neighbour 10.0.0.2 on eth1 went: dead interval over' */
+  readonly what: string;
+  /** the daemon's own time stamp */
+  readonly since: number;
+}
+
+/** The timers that decide how fast a daemon converges, as it has them in force. */
+export interface RoutingTimers {
+  readonly type: 'routing-timers';
+  readonly node: string;
+  readonly protocol: RoutingProtocol;
+  /** name: 'hello', 'dead', 'SPF delay', ...; one that differs among interfaces or sessions is there once for each value */
+  readonly timers: readonly { readonly name: string; readonly valueNs: number }[];
+}
