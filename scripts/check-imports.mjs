@@ -58,7 +58,12 @@ const LAYERS = [
   },
   // signals.ts lists the signals of observers and probes alike; there is no cycle of files
   { name: 'observe', files: /^observe\//, may: `${CORE} engine-api probe`, packages: PURE },
-  { name: 'probe', files: /^probe\//, may: `${CORE} engine-api observe store`, packages: PURE },
+  {
+    name: 'probe',
+    files: /^probe\//,
+    may: `${CORE} engine-api room observe store`,
+    packages: PURE,
+  },
   {
     name: 'plan',
     files: /^plan\//,

@@ -11,12 +11,16 @@ export const BPF = {
   LOAD_WORD: 0x20,
   LOAD_HALF: 0x28,
   LOAD_BYTE: 0x30,
-  /** A = 16, 8 bits at X + k */
+  /** A = the length of the packet */
+  LOAD_LENGTH: 0x80,
+  /** A = 32, 16, 8 bits at X + k */
+  LOAD_WORD_INDEXED: 0x40,
   LOAD_HALF_INDEXED: 0x48,
   LOAD_BYTE_INDEXED: 0x50,
   /** X = k */
   SET_INDEX: 0x01,
-  /** A = A & k, A << k, A + X; X = A */
+  /** A = A - k, A & k, A << k, A + X; X = A */
+  SUBTRACT: 0x14,
   AND: 0x54,
   SHIFT_LEFT: 0x64,
   ADD_INDEX: 0x0c,

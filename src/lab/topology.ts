@@ -226,7 +226,7 @@ export function isEndpoint(text: string, endpoint: TopologyEndpoint): boolean {
 }
 
 /** `node:interface` */
-export function endpointName(endpoint: TopologyEndpoint): string {
+export function endpointName(endpoint: Pick<TopologyEndpoint, 'node' | 'interface'>): string {
   return `${endpoint.node}:${endpoint.interface}`;
 }
 

@@ -3,5 +3,6 @@ export { command } from './command/command.ts';
 export { http } from './http/http.ts';
 export { icmp } from './icmp/icmp.ts';
 export { ledger } from './ledger/ledger.ts';
+export { path } from './path/path.ts';
 export { tcp } from './tcp/tcp.ts';
 export { udp } from './udp/udp.ts';

@@ -119,18 +119,45 @@ export interface StreamSpec {
   readonly id: string;
   /** connected, non-blocking; the packet is sent with send(2) */
   readonly sendFd: number;
-  /** non-blocking, SO_TIMESTAMPNS set; may be the same fd */
-  readonly receiveFd: number;
+  /** non-blocking, SO_TIMESTAMPNS set; may be the same fd. Several where several nodes hold the address */
+  readonly receiveFds: readonly number[];
   readonly firstAtNs: number;
   readonly intervalNs: number;
   /** the packet; a big-endian u32 sequence number is written at `sendOffset` before each send */
   readonly packet: Uint8Array;
   readonly sendOffset: number;
-  /** where the sequence number is in what `receiveFd` gives */
+  /** where the sequence number is in what `receiveFds` give */
   readonly receiveOffset: number;
   /** how often received packets are taken out of the socket (kernel time stamps make this harmless) */
   readonly drainEveryNs: number;
+  /** Report where its packets are seen on wires. They end in a `TRAILER`, which begins at `sendOffset`. */
+  readonly trace?: TraceSpec | undefined;
 }
+
+/** The words that end a traced packet, in bytes before its end. Tags and tunnels add headers, and leave the end alone. */
+export const TRAILER = { sequence: 12, stream: 8, magic: 4 } as const;
+
+export interface TraceSpec {
+  /** where the TTL or hop limit is, in bytes before the end of a packet: no tunnel moves that */
+  readonly ttlFromEnd: number;
+}
+
+/** A packet of a traced stream enters a wire (before any fault) or leaves it. */
+export interface Sighting extends WireDirection {
+  readonly tNs: number;
+  readonly stage: 'in' | 'out';
+  readonly sequence: number;
+  readonly ttl: number;
+}
+
+export interface StreamTrace {
+  /** since the last report, in order; those that led to a packet's reception come no later than it does */
+  readonly sightings: readonly Sighting[];
+  /** the capture has overflowed: sightings before this moment may be missing. -Infinity: it never has */
+  readonly blindToNs: number;
+}
+
+export type StreamReport = Extract<RoomReport, { type: 'stream' }>;
 
 export type RoomReport =
   | {
@@ -201,6 +228,9 @@ export type RoomReport =
       readonly sendErrors: readonly { readonly sequence: number; readonly errno: number }[];
       readonly receivedSequence: Uint32Array;
       readonly receivedNs: Float64Array;
+      /** indexes into `receiveFds` */
+      readonly receivedBy: Float64Array;
+      readonly trace?: StreamTrace;
       /** everything sent before this moment and received before it has been reported */
       readonly completeToNs: number;
       /** the largest lateness of a send against its deadline in this batch */

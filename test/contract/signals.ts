@@ -12,6 +12,8 @@ const UNITS: Readonly<Record<string, readonly string[] | RegExp>> = {
   rate: ['/s'],
 };
 const PATH = /^[a-z0-9-]+(\.[a-z0-9-]+)+(\["[^"\]]+"(,"[^"\]]+")*\])?$/;
+/** states that nobody can list before a run */
+const FREE_TEXT = /\.(way|answer|cut)$/;
 
 /** What `chaos list signals` and the expression checker rely on. */
 export function checkSignals(id: string, specs: readonly SignalSpec[]): void {
@@ -27,7 +29,7 @@ export function checkSignals(id: string, specs: readonly SignalSpec[]): void {
     if (Array.isArray(allowed))
       assert.ok(allowed.includes(spec.unit), `${spec.path}: ${spec.unit}`);
     else assert.match(spec.unit, allowed as RegExp, spec.path);
-    if (spec.valueType !== 'state') continue;
+    if (spec.valueType !== 'state' || FREE_TEXT.test(spec.path)) continue;
     assert.ok((spec.states?.length ?? 0) > 1, `${spec.path} lists its states`);
     assert.deepEqual(spec.states, [...new Set(spec.states)]);
   }

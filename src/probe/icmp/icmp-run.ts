@@ -20,7 +20,7 @@ export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
     sender: socket,
     to: target.address,
     connect: () => connectTo(socket.fd, path),
-    receiver: socket,
+    receivers: [socket],
     packet,
     sendOffset: ICMP_HEADER_BYTES,
     receiveOffset: ICMP_HEADER_BYTES,

@@ -5,7 +5,7 @@ import type { IpFamily } from '../../ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import type { StreamSpec } from '../../wire/room.ts';
+import type { StreamSpec, TraceSpec } from '../../wire/room.ts';
 import type { ProbeOk } from '../probe.ts';
 import { sinkOf, untilDecided } from './account-run.ts';
 import { PacketAccount } from './packet-account.ts';
@@ -21,11 +21,12 @@ export interface PacketStream {
   /** give `sender` its destination; false while there is no route to it */
   readonly connect: () => boolean;
   /** may be the same */
-  readonly receiver: NodeSocket;
+  readonly receivers: readonly NodeSocket[];
   readonly packet: Uint8Array;
   /** where the sequence number is in what is sent, and in what the receiving socket gives */
   readonly sendOffset: number;
   readonly receiveOffset: number;
+  readonly trace?: TraceSpec;
   /** 'rtt' or 'delay' */
   readonly delayName: string;
 }
@@ -79,7 +80,7 @@ export function startPackets(
       if (sending.begun) await wait(FINAL_REPORT_MS, undefined, { signal }).catch(() => undefined);
       account.finish(nowNs);
       stopFollowing?.();
-      for (const socket of new Set([stream.sender, stream.receiver])) socket.close();
+      for (const socket of new Set([stream.sender, ...stream.receivers])) socket.close();
     },
   };
 }
@@ -111,12 +112,12 @@ function specOf(
   id: string,
   nowNs: number,
 ): StreamSpec {
-  const { sender, receiver, packet, sendOffset, receiveOffset } = stream;
+  const { sender, receivers, packet, sendOffset, receiveOffset, trace } = stream;
   const intervalNs = Math.round(NS_PER_S / params.rate);
   return {
     id,
     sendFd: sender.fd,
-    receiveFd: receiver.fd,
+    receiveFds: receivers.map(({ fd }) => fd),
     // all probes of one rate send at one instant, on the grid of whole seconds: the worker wakes once for all of them
     // (in the embedded kernel a wake-up costs more than a packet)
     firstAtNs: Math.ceil((nowNs + FIRST_AFTER_NS) / NS_PER_S) * NS_PER_S,
@@ -125,6 +126,7 @@ function specOf(
     sendOffset,
     receiveOffset,
     drainEveryNs: DRAIN_EVERY_NS,
+    trace,
   };
 }
 

@@ -1,8 +1,10 @@
 import { connectTo, openUdpReceiver, openUdpSender } from '../../host/datagram-socket.ts';
 import { SystemCallError } from '../../host/libc.ts';
 import type { SocketPath } from '../../host/socket-address.ts';
+import type { IpFamily } from '../../ip-address.ts';
+import type { WatchContext } from '../../observe/watch.ts';
 import { hash, pathOf } from '../ends-run.ts';
-import { payloadBytes, startPackets } from '../packets/packets-run.ts';
+import { payloadBytes, startPackets, type PacketStream } from '../packets/packets-run.ts';
 import type { StartProbe } from '../probe.ts';
 import type { UdpParams } from './udp.ts';
 
@@ -15,8 +17,15 @@ const SOURCE_PORTS = 28_232;
 /** that somebody in the node may have already */
 const TRIES = 100;
 
-export const startUdp: StartProbe<UdpParams> = (params, ok, context) => {
-  const { lab, id } = context;
+export const startUdp: StartProbe<UdpParams> = (params, ok, context) =>
+  startPackets(params, ok, context, openUdpStream(params, [params.to], context));
+
+/** The sockets of a flow, with a receiving one in each node of `receivers`. */
+export function openUdpStream(
+  params: UdpParams,
+  receivers: readonly string[],
+  { lab, id }: WatchContext,
+): PacketStream & { readonly family: IpFamily } {
   const { port = FIRST_PORT + (hash(id) % PORTS) } = params;
   const path = pathOf(lab, params, port);
   const { family, address } = path.target;
@@ -24,18 +33,19 @@ export const startUdp: StartProbe<UdpParams> = (params, ok, context) => {
   const given = params['source-port'];
   const sourcePorts = given === undefined ? sourcePortsOf(id) : [given];
   const sender = openUdpSender(from, family);
-  return startPackets(params, ok, context, {
+  return {
+    family,
     from,
     sender,
     to: address,
     connect: () => connectFromFree(sender.fd, path, sourcePorts),
-    receiver: openUdpReceiver(lab.node(params.to), port, family),
+    receivers: receivers.map((node) => openUdpReceiver(lab.node(node), port, family)),
     packet: new Uint8Array(payloadBytes(params, family) - UDP_HEADER_BYTES),
     sendOffset: 0,
     receiveOffset: 0,
     delayName: 'delay',
-  });
-};
+  };
+}
 
 /** The same in every run, so that a flow takes the same way again; those of probes that are called alike are far apart. */
 export function sourcePortsOf(id: string): readonly number[] {

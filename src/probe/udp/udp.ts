@@ -15,21 +15,23 @@ export interface UdpParams extends PacketProbeParams {
   readonly 'source-port'?: number | undefined;
 }
 
+export const udpShape: { readonly [K in keyof Required<UdpParams>]: z.ZodType<UdpParams[K]> } = {
+  ...packetProbeShape,
+  port: count({ min: 1, max: 65535 })
+    .optional()
+    .describe('of the receiver (default: one that follows from the name of the probe)'),
+  'source-port': count({ min: 1, max: 65535 })
+    .optional()
+    .describe(
+      'of the sender: bonds and routers choose among several ways by it (default: one that follows from the name of the probe, so that probes spread as users do)',
+    ),
+};
+
 /** Datagrams one way, from a socket in `from` to a socket in `to`: both are ours, on one clock, so delay is exact. */
 export const udp: ProbeKind<UdpParams> = {
   name: 'udp',
   about: 'datagrams one way at a fixed rate: loss and one-way delay',
-  schema: z.strictObject({
-    ...packetProbeShape,
-    port: count({ min: 1, max: 65535 })
-      .optional()
-      .describe('of the receiver (default: one that follows from the name of the probe)'),
-    'source-port': count({ min: 1, max: 65535 })
-      .optional()
-      .describe(
-        'of the sender: bonds and routers choose among several ways by it (default: one that follows from the name of the probe, so that probes spread as users do)',
-      ),
-  }),
+  schema: z.strictObject(udpShape),
   example: 'users-a: { udp: { from: client-a, to: server, rate: 100/s } }',
   signals: (id, params) => packetSignals(id, params, 'delay', 'one-way delay'),
   shows: shownFlow,

@@ -1,5 +1,5 @@
 import type { StampConverter } from '../../host/clock.ts';
-import { CONTROL_TRAFFIC, PacketCapture } from '../../host/packet-capture.ts';
+import { CONTROL_TRAFFIC, PacketCapture, type CapturedFrame } from '../../host/packet-capture.ts';
 import { EPOLL, type Epoll } from '../../host/epoll.ts';
 import { MOST_FRAMES_BYTES } from '../../host/frame-file.ts';
 import { inNetns } from '../../host/namespaces.ts';
@@ -7,7 +7,7 @@ import { NodeCapture } from './node-capture.ts';
 import { FloodGate } from './flood-gate.ts';
 import type { RoomReport, WireEndSpec } from '../room.ts';
 import { bothEnds, isDirect, type Wire } from '../links/wire.ts';
-import { otherWay, type Direction } from '../../want/want.ts';
+import { otherWay, type Direction, type WireDirection } from '../../want/want.ts';
 
 const BUFFER_BYTES = 16 << 20;
 
@@ -21,6 +21,11 @@ interface Place {
   readonly link: string;
   /** frames that come in at this device go this way */
   readonly direction: Direction;
+}
+
+/** A frame enters a wire, or leaves it. */
+export interface Passage extends WireDirection {
+  readonly stage: 'in' | 'out';
 }
 
 /** The one capture: control frames of all wires, entering (before any fault) and leaving (after drop and delay). */
@@ -71,6 +76,16 @@ export class RoomCapture {
     this.#places.set(wire.ends.b.deviceIndex, { link, direction: 'b>a' });
   }
 
+  /** Where a frame that was captured in the room is; undefined: on no wire. */
+  passageOf({ ifindex, outgoing }: CapturedFrame): Passage | undefined {
+    const place = this.#places.get(ifindex);
+    if (place === undefined) return undefined;
+    const { link, direction } = place;
+    return outgoing
+      ? { link, direction: otherWay(direction), stage: 'out' }
+      : { link, direction, stage: 'in' };
+  }
+
   #ofNode({ node, netnsFd }: WireEndSpec): NodeCapture {
     const known = this.#nodes.get(node);
     if (known !== undefined) return known;
@@ -91,13 +106,10 @@ export class RoomCapture {
       if (each.type === 'frame') this.#gate.pass(each, report);
       else report(each);
     };
-    this.#capture.drain(({ tNs, ifindex, outgoing, bytes }) => {
-      const place = this.#places.get(ifindex);
-      if (place === undefined) return;
-      const { link, direction } = place;
-      if (outgoing) {
-        gated({ type: 'frame', tNs, link, direction: otherWay(direction), stage: 'out', bytes });
-      } else gated({ type: 'frame', tNs, link, direction, stage: 'in', bytes });
+    this.#capture.drain((frame) => {
+      const passage = this.passageOf(frame);
+      if (passage !== undefined)
+        gated({ type: 'frame', tNs: frame.tNs, ...passage, bytes: frame.bytes });
     });
     const lost = this.#capture.takeDrops();
     if (lost > 0)

@@ -7,6 +7,7 @@ import { tryAbilities } from './abilities.ts';
 import { RoomApplier } from './applier.ts';
 import { RoomLogTimes } from '../logs/log-times.ts';
 import { RoomStreams } from '../stream/streams.ts';
+import { RoomTracer } from '../stream/tracer.ts';
 import { RoomBuilder } from '../links/builder.ts';
 import { RoomCapture } from '../capture/capture.ts';
 import { WholeCapture } from '../capture/whole-capture.ts';
@@ -92,7 +93,8 @@ export function makeParts(context: PartsContext): RoomParts {
   const { frames } = context.options;
   if (frames?.by === 'kernel') capture.offerToHost(context.originNs);
   const wholeCapture = frames?.by === 'room' ? new WholeCapture(clock, frames.path) : undefined;
-  const streams = new RoomStreams(context);
+  const tracer = new RoomTracer(clock, now, (frame) => capture.passageOf(frame));
+  const streams = new RoomStreams({ ...context, tracer });
   const logTimes = new RoomLogTimes(now);
   return {
     abilities,
@@ -111,7 +113,7 @@ export function makeParts(context: PartsContext): RoomParts {
     wholeCapture,
     close: () => {
       wholeCapture?.close(now());
-      const own = [streams, senders, refusals, gauge, capture, logTimes, news, stations];
+      const own = [streams, tracer, senders, refusals, gauge, capture, logTimes, news, stations];
       for (const part of own) part.close();
       closeSync(roomNetnsFd);
     },

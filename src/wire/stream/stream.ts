@@ -2,7 +2,7 @@ import type { StampConverter } from '../../host/clock.ts';
 import { DatagramReceiver } from '../../host/datagram-receiver.ts';
 import { ERRNO, lastErrno } from '../../host/libc.ts';
 import { MSG } from '../../host/socket.ts';
-import { LATE_SEND_NS, type StreamSpec, type RoomReport } from '../room.ts';
+import { LATE_SEND_NS, type StreamReport, type StreamSpec, type RoomReport } from '../room.ts';
 
 const BATCH = 128;
 /** sequence numbers are near the start of a packet; the rest is not read */
@@ -50,6 +50,7 @@ export class RoomStream {
   readonly #sent = new Column();
   readonly #receivedSequence = new Column();
   readonly #received = new Column();
+  readonly #receivedBy = new Column();
 
   /** Deadlines before `fromNs` are not made up for. */
   constructor(spec: StreamSpec, fromNs: number) {
@@ -76,7 +77,8 @@ export class RoomStream {
     this.#sendErrors.push({ sequence, errno });
   }
 
-  receivedAt(sequence: number, atNs: number): void {
+  receivedAt(sequence: number, atNs: number, by: number): void {
+    this.#receivedBy.push(by);
     this.#receivedSequence.push(sequence);
     this.#received.push(atNs);
   }
@@ -85,7 +87,7 @@ export class RoomStream {
    * All since the last report. What was received of a train that is still running waits until its sending is reported:
    * nobody could know what to make of it.
    */
-  report(completeToNs: number, isLast: boolean): RoomReport {
+  report(completeToNs: number, isLast: boolean): StreamReport {
     const firstSequence = this.#reported;
     const sentNs = this.#sent.take();
     this.#reported += sentNs.length;
@@ -95,7 +97,7 @@ export class RoomStream {
     this.#sendErrors = [];
     this.#maxLateNs = 0;
     this.#lateSends = 0;
-    const { sequences, times } = this.#takeReceived();
+    const { sequences, times, by } = this.#takeReceived();
     return {
       type: 'stream',
       id: this.spec.id,
@@ -104,6 +106,7 @@ export class RoomStream {
       sendErrors,
       receivedSequence: Uint32Array.from(sequences),
       receivedNs: times,
+      receivedBy: by,
       completeToNs,
       maxLateNs,
       lateSends,
@@ -111,16 +114,18 @@ export class RoomStream {
     };
   }
 
-  #takeReceived(): { sequences: Float64Array; times: Float64Array } {
+  #takeReceived(): { sequences: Float64Array; times: Float64Array; by: Float64Array } {
     const sequences = this.#receivedSequence.take();
     const times = this.#received.take();
+    const by = this.#receivedBy.take();
     const isKnown = (sequence: number | undefined): boolean => (sequence ?? 0) < this.#reported;
-    if (sequences.every(isKnown)) return { sequences, times };
+    if (sequences.every(isKnown)) return { sequences, times, by };
     for (const [k, sequence] of sequences.entries()) {
-      if (!isKnown(sequence)) this.receivedAt(sequence, times[k] ?? 0);
+      if (!isKnown(sequence)) this.receivedAt(sequence, times[k] ?? 0, by[k] ?? 0);
     }
     return {
       sequences: sequences.filter(isKnown),
+      by: by.filter((_, k) => isKnown(sequences[k])),
       times: times.filter((_, k) => isKnown(sequences[k])),
     };
   }
@@ -139,12 +144,16 @@ export class StreamReceiver {
     this.#clock = clock;
   }
 
-  /** Everything that waits in the socket. */
+  /** Everything that waits in its sockets. */
   receive(stream: RoomStream): void {
-    const { receiveFd, receiveOffset } = stream.spec;
+    for (const [by, fd] of stream.spec.receiveFds.entries()) this.#receiveFrom(fd, stream, by);
+  }
+
+  #receiveFrom(fd: number, stream: RoomStream, by: number): void {
+    const { receiveOffset } = stream.spec;
     const receiver = this.#receiver;
     for (let errors = 0; errors < MAX_ERRORS;) {
-      const count = receiver.receive(receiveFd);
+      const count = receiver.receive(fd);
       if (count < 0) {
         // an error that ICMP brought back (connection refused, ...): the next call gives packets again
         if (lastErrno() === ERRNO.EAGAIN) return;
@@ -156,7 +165,7 @@ export class StreamReceiver {
         const stamp = receiver.stampOffset(k);
         if (stamp < 0) continue;
         const sequence = receiver.data.readUInt32BE(receiver.dataOffset(k) + receiveOffset);
-        stream.receivedAt(sequence, this.#clock.labNs(receiver.control, stamp));
+        stream.receivedAt(sequence, this.#clock.labNs(receiver.control, stamp), by);
       }
       if (count < BATCH) return;
     }
@@ -168,7 +177,9 @@ export function transferable(reports: readonly RoomReport[]): ArrayBuffer[] {
   return reports.flatMap((report) => {
     if (report.type === 'frame') return [report.bytes.buffer as ArrayBuffer];
     if (report.type !== 'stream') return [];
-    const { sentNs, receivedSequence, receivedNs } = report;
-    return [sentNs, receivedSequence, receivedNs].map(({ buffer }) => buffer as ArrayBuffer);
+    const { sentNs, receivedSequence, receivedNs, receivedBy } = report;
+    return [sentNs, receivedSequence, receivedNs, receivedBy].map(
+      ({ buffer }) => buffer as ArrayBuffer,
+    );
   });
 }

@@ -2,6 +2,7 @@ import type { StampConverter } from '../../host/clock.ts';
 import type { Epoll } from '../../host/epoll.ts';
 import { attempt, lastErrno } from '../../host/libc.ts';
 import { StreamReceiver, RoomStream, SEND_FLAGS } from './stream.ts';
+import type { RoomTracer } from './tracer.ts';
 import { RoomTrain } from './train.ts';
 import type { StreamSpec, RoomOptions, RoomReport } from '../room.ts';
 
@@ -14,18 +15,21 @@ export interface StreamsContext {
   readonly epoll: Epoll;
   readonly originNs: number;
   readonly options: RoomOptions;
+  readonly tracer: RoomTracer;
 }
 
 /** Probe packets: sent at absolute deadlines, received lazily; the kernel's time stamps make that harmless. */
 export class RoomStreams {
   readonly #now: () => number;
   readonly #receiver: StreamReceiver;
+  readonly #tracer: RoomTracer;
   readonly #train: RoomTrain | undefined;
   #streams: readonly RoomStream[] = [];
   /** when to act; Infinity: not before a train arrives */
   nextNs: number = Infinity;
 
-  constructor({ clock, now, epoll, originNs, options }: StreamsContext) {
+  constructor({ clock, now, epoll, originNs, options, tracer }: StreamsContext) {
+    this.#tracer = tracer;
     this.#now = now;
     this.#receiver = new StreamReceiver(clock);
     if (options.sendAhead) this.#train = trainIfThereIs(epoll, originNs);
@@ -42,10 +46,9 @@ export class RoomStreams {
   }
 
   start(spec: StreamSpec, nowNs: number): void {
-    this.#streams = [
-      ...this.#streams.filter(({ spec: { id } }) => id !== spec.id),
-      new RoomStream(spec, nowNs),
-    ];
+    const stream = new RoomStream(spec, nowNs);
+    if (spec.trace !== undefined) this.#tracer.follow(spec.id, stream.packet, spec.trace);
+    this.#streams = [...this.#streams.filter(({ spec: { id } }) => id !== spec.id), stream];
     this.#plan(nowNs);
   }
 
@@ -102,7 +105,8 @@ export class RoomStreams {
   #drain(stream: RoomStream, report: (report: RoomReport) => void, isLast: boolean): void {
     const completeToNs = Math.min(this.#now(), this.#train?.completeToNs ?? Infinity);
     this.#receiver.receive(stream);
-    report(stream.report(completeToNs, isLast));
+    const trace = this.#tracer.take(stream.spec.id);
+    report({ ...stream.report(completeToNs, isLast), ...(trace && { trace }) });
   }
 
   close(): void {

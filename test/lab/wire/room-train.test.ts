@@ -24,7 +24,7 @@ describe('the wire room with a train of probe packets', function () {
     lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', mac, 'dev', 'eth1');
     const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', 7000);
     lab.room.startStream({
-      id: 'b', sendFd: send, receiveFd: receive, firstAtNs: lab.room.now(), intervalNs: 1e6,
+      id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.room.now(), intervalNs: 1e6,
       packet: new Uint8Array(64), sendOffset: 4, receiveOffset: 4, drainEveryNs: 50e6,
     }); // prettier-ignore
     await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));

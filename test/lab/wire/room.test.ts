@@ -39,7 +39,7 @@ describe('the wire room', function () {
     lab.room.startStream({
       id,
       sendFd: send,
-      receiveFd: receive,
+      receiveFds: [receive],
       firstAtNs: lab.room.now(),
       intervalNs,
       packet: new Uint8Array(64),

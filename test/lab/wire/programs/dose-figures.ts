@@ -49,7 +49,7 @@ async function stream(name: string, { wants, ...more }: Stream): Promise<void> {
   if (tampered !== undefined) lab.inRoom('tc', 'qdisc', 'change', 'dev', 'w1b', ...tampered);
   const firstAtNs = Math.ceil(edge.toNs / 1e6 + 20) * 1e6;
   lab.room.startStream({
-    id: name, sendFd: send, receiveFd: receive, firstAtNs, intervalNs: 1e9 / perSecond, packet: new Uint8Array(bytes),
+    id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e9 / perSecond, packet: new Uint8Array(bytes),
     sendOffset: 0, receiveOffset: 0, drainEveryNs: 500e6,
   }); // prettier-ignore
   await sleep(seconds * 1000);

@@ -35,7 +35,7 @@ async function stream(
   const firstAtNs = Math.ceil(lab.room.now() / 1e6 + 20) * 1e6;
   const from = lab.reports.length;
   lab.room.startStream({
-    id: name, sendFd: send, receiveFd: receive, firstAtNs, intervalNs: 1e6, packet: new Uint8Array(64),
+    id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e6, packet: new Uint8Array(64),
     sendOffset: 0, receiveOffset: 0, drainEveryNs: 500e6,
   }); // prettier-ignore
   // between two packets, never at the moment of one

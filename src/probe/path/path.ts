@@ -1,0 +1,109 @@
+import { z } from 'zod';
+import { refuseLinks, refuseNodes } from '../../observe/lab-view.ts';
+import { names } from '../../observe/parameters.ts';
+import { instance } from '../../observe/signal-path.ts';
+import { NS_PER_S, rate } from '../../scenario/units.ts';
+import { shownFlow } from '../ends.ts';
+import { packetSignals } from '../packets/packets.ts';
+import type { ProbeKind } from '../probe.ts';
+import { udp, udpShape, type UdpParams } from '../udp/udp.ts';
+
+export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
+  /** several: they all hold `address`, or may come to hold it */
+  readonly to: string | readonly string[];
+  /** links whose crossings are counted */
+  readonly over?: readonly string[] | undefined;
+}
+
+/** Small enough to be captured whole, and never to be fragmented. */
+const PACKET_BYTES = 84;
+
+export function receiversOf({ to }: PathParams): readonly string[] {
+  return [...new Set([to].flat())];
+}
+
+/** The same flow to one receiver, as the probe `udp` has it. */
+export function flowTo(to: string, params: PathParams): UdpParams {
+  return { ...params, to, size: PACKET_BYTES };
+}
+
+const { size: _, ...flowShape } = udpShape;
+
+/** A flow whose very packets are seen on the wires: unlike traceroute it knows of switches, tunnels and each single packet. */
+export const path: ProbeKind<PathParams> = {
+  name: 'path',
+  about: 'datagrams one way, followed over the wires: their way, hops, detours and loops',
+  schema: z.strictObject({
+    ...flowShape,
+    to: z
+      .union([z.string(), z.array(z.string()).min(1)])
+      .describe(
+        'the node that receives, or a list of those that may hold `address` (anycast, a virtual address): the signal `receiver` then says which did',
+      ),
+    rate: rate({ min: 1, max: 1000 })
+      .default(100)
+      .describe('packets a second, 1/s to 1000/s (default 100/s)'),
+    over: names.describe('links whose crossings are counted, in a signal each (default: none)'),
+  }),
+  example: 'flow: { path: { from: client-a, to: server, rate: 100/s } }',
+  signals(id, params) {
+    const receivers = receiversOf(params);
+    const resolutionNs = Math.ceil(NS_PER_S / params.rate);
+    const state = { valueType: 'state', unit: '', resolutionNs } as const;
+    const count = { valueType: 'count', unit: 'hops', resolutionNs } as const;
+    const last = 'the last packet that arrived';
+    return [
+      ...packetSignals(id, flowTo(receivers.join(' or '), params), 'delay', 'one-way delay'),
+      {
+        ...state,
+        path: `${id}.way`,
+        about: `the links passed by ${last}, in order, joined by ' > '`,
+      },
+      { ...count, path: `${id}.hops`, about: `the number of links passed by ${last}` },
+      {
+        ...count,
+        path: `${id}.detour`,
+        about: 'hops beyond the fewest that the cabling allows to the same receiver',
+      },
+      ...(receivers.length > 1
+        ? [{ ...state, path: `${id}.receiver`, about: `who got ${last}`, states: receivers }]
+        : []),
+      {
+        path: `${id}.looping`,
+        about:
+          'the packet sent at this moment came round to one link a third time, in the same direction',
+        valueType: 'boolean',
+        unit: '',
+        resolutionNs,
+      },
+      ...[...new Set(params.over)].map((link) => ({
+        ...count,
+        path: instance(`${id}.over`, link),
+        about: `how often ${last} crossed this link, in either direction`,
+        unit: 'crossings',
+      })),
+    ];
+  },
+  shows(id, params) {
+    const [first, ...others] = receiversOf(params);
+    return shownFlow(id, { from: params.from, to: others.length === 0 ? first! : params.address! });
+  },
+  refuse(params, topology) {
+    if (topology.attached !== undefined) {
+      return `the links of a lab that runs already do not pass through the wire room, where packets are followed; use 'udp'`;
+    }
+    const receivers = receiversOf(params);
+    if (receivers.length > 1 && params.address === undefined) {
+      return {
+        message: `'to' has several nodes; give the 'address' that they share`,
+        path: ['to'],
+      };
+    }
+    return (
+      (typeof params.to === 'string' ? undefined : refuseNodes(params.to, topology, ['to'])) ??
+      receivers.map((to) => udp.refuse?.(flowTo(to, params), topology)).find(Boolean) ??
+      refuseLinks(params.over, topology, ['over'])
+    );
+  },
+  load: async () => (await import('./path-run.ts')).startPath,
+};

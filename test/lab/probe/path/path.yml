@@ -1,0 +1,27 @@
+name: path
+about: flows are followed through floods, a hairpin, a tunnel, a loop and a detour
+lab: path.clab.yml
+probes:
+  flow: { path: { from: client, to: near, address: 192.0.2.2, rate: 20/s, over: [long] } }
+  anycast: { path: { from: client, to: [near, far], address: 192.0.2.1, rate: 20/s } }
+  hairpin: { path: { from: client, to: neighbour, rate: 20/s, over: [trunk] } }
+  hairpin6: { path: { from: client, to: neighbour, family: ipv6, rate: 20/s } }
+  tunnel: { path: { from: client, to: far, address: 10.9.0.2, rate: 20/s } }
+ready: { that: [flow.ok, anycast.ok, hairpin.ok, hairpin6.ok, tunnel.ok], within: 30s, hold: 1s }
+timeline:
+  - {
+      id: copies,
+      at: 0s,
+      for: 2s,
+      impair: { link: trunk, duplicate: 50%, delay: 20ms, jitter: 15ms },
+    }
+  - { id: cut, at: 3s, for: 6s, black-hole: { link: short } }
+  - {
+      id: loop,
+      at: 4s,
+      act: { as: router, argv: [ip, route, replace, 192.0.2.0/24, via, 10.2.0.2] },
+    }
+  - { id: detour, at: 6s, act: { as: far, argv: [ip, route, add, 192.0.2.2, via, 10.3.0.1] } }
+recovery: 2s
+expect:
+  - { name: the way is known, always: flow.hops >= 3 }
