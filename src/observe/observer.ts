@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { SignalType } from '../record/events.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Refused } from '../scenario/refusal.ts';
+import type { ChainEvent, ChainLog } from './chain.ts';
 import type { ShownSignal } from './shown.ts';
 import type { StartWatch } from './watch.ts';
 
@@ -27,6 +28,8 @@ export interface WatchKind<P> {
   signals(id: string, params: P, topology: Topology): readonly SignalSpec[];
   /** what they say of parts of the lab, for a picture of it at a moment; absent: nothing that can be drawn */
   shows?(id: string, params: P, topology: Topology): readonly ShownSignal[];
+  /** its rule for the chain of events under a failed check; absent: it adds nothing */
+  chain?(log: ChainLog, params: P): readonly ChainEvent[];
   /** what is wrong with the parameters in this lab (no such node, no bridge in it, ...): a text is about all of them */
   refuse?(params: P, topology: Topology): Refused | undefined;
 }

@@ -94,7 +94,7 @@ function faultsBefore({
 }
 
 /** The description of a fault without what it does in detail: 'cut: black-hole to-r2' */
-function faultName({ id, describe, describeEach = [describe] }: PlannedStep): string {
+export function faultName({ id, describe, describeEach = [describe] }: PlannedStep): string {
   const short = describeEach.map((text) =>
     (text.split(': ')[0] ?? '').replaceAll(/ \([^)]*\)/gu, ''),
   );

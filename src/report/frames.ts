@@ -19,7 +19,7 @@ const LONGEST_NS = 10e9;
 const LONGEST_UNDELAYED_NS = 0.1e9;
 
 /** Doses of faults that drop frames, or let them through at once. */
-const UNDELAYED: readonly string[] = ['cut', 'carrier', 'loss'];
+export const UNDELAYED: readonly string[] = ['cut', 'carrier', 'loss'];
 
 /**
  * Puts together what the capture saw of a frame at both ends of a wire. Frames that say the same cannot be told apart:

@@ -2,6 +2,7 @@ import { markup } from './markup.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { commandText, marginText, whenText } from './figures.ts';
 import { visibleTexts } from './visible-texts.ts';
+import { chainLines } from './chain/chain-lines.ts';
 
 /** A run as JUnit tells it: what came of it, or why there is nothing. */
 export type JunitEntry =
@@ -260,6 +261,7 @@ function storyOf(check: ReportCheck): readonly string[] {
   if (check.margin !== null) lines.push(`margin: ${marginText(check.margin)}`);
   if (check.violations.length > 0) lines.push(`when: ${whenText(check.violations, 10)}`);
   lines.push(...check.notes.map((note) => `note: ${note}`));
+  if (check.chain !== undefined) lines.push('', 'what happened:', ...chainLines(check.chain));
   if (check.excerpt.length > 0) lines.push('', ...check.excerpt, '');
   return lines;
 }

@@ -8,6 +8,7 @@ import type { LedgerAccount } from '../ledger/account.ts';
 import type { HostEvent, RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { answerOf } from './answer.ts';
+import { chainOf } from './chain/chain-of.ts';
 import { excerptAround } from './excerpt.ts';
 import type { FrameStory } from './frames.ts';
 import { reportLedger } from './ledgers.ts';
@@ -153,7 +154,13 @@ function checkFacts(source: ReportSource, histories: SignalHistories): ReportChe
     budget: check.budget.map(budgetMs),
     signals: [...check.signals],
     excerpt: check === first ? excerptOf(check, source, histories) : [],
+    ...chainFacts(check, source),
   }));
+}
+
+function chainFacts(check: CheckResult, source: ReportSource): Pick<ReportCheck, 'chain'> {
+  const chain = chainOf(check, source);
+  return chain === undefined ? {} : { chain };
 }
 
 function excerptOf(

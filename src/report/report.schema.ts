@@ -88,6 +88,20 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
   excerpt: z
     .array(z.string())
     .describe('of the first check that failed: what happened around its first violation'),
+  chain: z
+    .strictObject({
+      events: z.array(
+        z.strictObject({
+          atMs: z.number(),
+          type: z.enum(['step', 'seen', 'check']),
+          by: z.string().optional().describe('the observer or probe that saw it'),
+          text: z.string(),
+        }),
+      ),
+      omitted: z.number().describe('events of that time for which there was no room'),
+    })
+    .optional()
+    .describe('of a check that failed: what happened before and during a violation'),
 });
 
 const measure: z.ZodType<ReportMeasure> = z.strictObject({

@@ -111,6 +111,24 @@ export interface ReportCheck {
   signals: string[];
   /** of the first check that failed: signals, edges and frames around its first violation */
   excerpt: string[];
+  /** of a check that failed, known or not; absent in reports of older versions */
+  chain?: ReportChain | undefined;
+}
+
+/** What happened before and during a violation, in order of time. */
+export interface ReportChain {
+  events: ReportChainEvent[];
+  /** events of that time for which there was no room */
+  omitted: number;
+}
+
+export interface ReportChainEvent {
+  atMs: number;
+  /** what the timeline did, what was seen in the lab, what the check made of it */
+  type: 'step' | 'seen' | 'check';
+  /** the observer or probe that saw it */
+  by?: string | undefined;
+  text: string;
 }
 
 export interface ReportMeasure {

@@ -26,6 +26,7 @@ import { markup } from './markup.ts';
 import { measureGrid } from './measure-grid.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
 import { JUDGED } from './judged.ts';
+import { chainLines } from './chain/chain-lines.ts';
 
 export const ICONS = {
   pass: '✅',
@@ -79,6 +80,7 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
       ),
       ...table,
     },
+    ...report.checks.map((check) => ({ text: chainText(check), head: 3, end: 1 })),
     { text: excerpt(report), head: 3, end: 3 },
     ...measureTables(report).map((text) => ({ text, ...table })),
     { text: doses(report), ...table },
@@ -92,6 +94,11 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
 /** What has to be looked at comes first, and is what stays where there is no room for all. */
 function rankOf({ outcome }: ReportCheck): number {
   return ['fail', 'inconclusive', 'known', 'pass'].indexOf(outcome);
+}
+
+function chainText({ name, outcome, chain }: ReportCheck): string {
+  if (chain === undefined) return '';
+  return `${ICONS[outcome]} ${plain(name)}: what happened\n\n${fenced(chainLines(chain))}`;
 }
 
 function excerpt(report: Report): string {

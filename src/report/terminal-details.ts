@@ -29,6 +29,7 @@ import { measureGrid } from './measure-grid.ts';
 import { sentencesOf } from './ledger-words.ts';
 import type { TerminalOptions } from './terminal.ts';
 import { visibleTexts } from './visible-texts.ts';
+import { chainLines } from './chain/chain-lines.ts';
 
 /** All that a terminal can say of a run: each check with its margin, measures, doses; the path of the report last. */
 export function terminalDetails(written: Report, options: TerminalOptions): string {
@@ -115,6 +116,7 @@ function checkLines(check: ReportCheck, paint: Paint): string[] {
   }
   row('when', whenText(check.violations));
   for (const note of check.notes) row('note', note);
+  for (const [i, line] of chainLines(check.chain).entries()) row(i === 0 ? 'events' : '', line);
   return lines;
 }
 

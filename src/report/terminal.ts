@@ -8,6 +8,7 @@ import { questionOf } from './question.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { visibleTexts } from './visible-texts.ts';
 import { optionValues } from './report-json.ts';
+import { chainLines } from './chain/chain-lines.ts';
 
 export interface TerminalOptions {
   readonly color: boolean;
@@ -95,7 +96,7 @@ function restLines(report: Report): string[] {
 }
 
 function knownLines(checks: readonly ReportCheck[], paint: Paint): string[] {
-  return checks.flatMap(({ name, outcome, known, budget, notes }) => {
+  return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
     if (known === null) return [];
     if (outcome === 'pass') {
       return [paint('unsure', `!  ${printable(`${name}: ${notes.at(-1) ?? 'it holds'}`)}`)];
@@ -103,7 +104,10 @@ function knownLines(checks: readonly ReportCheck[], paint: Paint): string[] {
     if (outcome !== 'known') return [];
     const over = budget.filter(({ observed, allowed }) => observed === null || observed > allowed);
     const spent = over.length === 0 ? '' : ` (${overText(over)})`;
-    return [`${MARKS.known}  ${printable(`known to fail: ${name}${spent}: ${known}`)}`];
+    return [
+      `${MARKS.known}  ${printable(`known to fail: ${name}${spent}: ${known}`)}`,
+      ...chainBelow(chain),
+    ];
   });
 }
 
@@ -132,7 +136,7 @@ function openChecks(checks: readonly ReportCheck[], paint: Paint): string[][] {
 }
 
 function openCheck(check: ReportCheck, paint: Paint): string[] {
-  const { name, outcome, expected, observed, violations, notes, excerpt } = check;
+  const { name, outcome, expected, observed, violations, notes, chain } = check;
   const rows = [
     ['expected', expected],
     ['observed', observed],
@@ -144,25 +148,12 @@ function openCheck(check: ReportCheck, paint: Paint): string[] {
     ...rows.map(
       ([label = '', text = '']) => `   ${paint('dim', label.padEnd(8))}  ${printable(text)}`,
     ),
-    ...whatLedTo(excerpt).map((line) => `   ${printable(line)}`),
+    ...chainBelow(chain),
   ];
 }
 
-const MOST_FAULTS = 2;
-const MOST_BEFORE = 5;
-const MOST_AFTER = 3;
-
-/** Of an excerpt (excerpt.ts) the faults in force, and what came right before the violation and with it. */
-function whatLedTo(excerpt: readonly string[]): readonly string[] {
-  const isTimed = (line: string): boolean => /^ *-?\d+\.\d{3} s {2}/u.test(line);
-  const faults = excerpt.filter((line) => !isTimed(line) && !line.startsWith(' '));
-  const timed = excerpt.filter(isTimed);
-  const mark = timed.findIndex((line) => line.includes('------'));
-  if (mark === -1) return [];
-  return [
-    ...faults.slice(0, MOST_FAULTS),
-    ...timed.slice(Math.max(0, mark - MOST_BEFORE), mark + 1 + MOST_AFTER),
-  ];
+function chainBelow(chain: ReportCheck['chain']): readonly string[] {
+  return chainLines(chain).map((line) => `   ${printable(line)}`);
 }
 
 /** That a clock skips idle time is true of every run in it, and the report says what follows from it. */

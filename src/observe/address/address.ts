@@ -6,6 +6,7 @@ import type { ObserverKind } from '../observer.ts';
 import { names } from '../parameters.ts';
 import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { addressChain } from './address-chain.ts';
 
 export interface AddressParams {
   readonly address: string;
@@ -59,6 +60,7 @@ export const address: ObserverKind<AddressParams> = {
       id,
     ),
   refuse: ({ nodes }, topology) => refuseNodes(nodes, topology, ['nodes']),
+  chain: addressChain,
   load: async () => (await import('./address-run.ts')).startAddress,
 };
 

@@ -5,6 +5,7 @@ import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind } from '../observer.ts';
 import type { ShownSignal } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { linkChain } from './link-chain.ts';
 
 export interface LinkParams {
   /** link id, endpoint or `a~b`; all links when it is missing */
@@ -44,6 +45,7 @@ export const link: ObserverKind<LinkParams> = {
     if (topology.links.length === 0) return { message: 'there is no link in the lab' };
     return refuseLinks(params.link, topology, ['link']);
   },
+  chain: linkChain,
   load: async () => (await import('./link-run.ts')).startLink,
 };
 

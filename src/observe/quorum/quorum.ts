@@ -6,6 +6,7 @@ import { severalClusters, type Membership } from '../ask/one-cluster.ts';
 import { names, poll } from '../parameters.ts';
 import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { quorumChain } from './quorum-chain.ts';
 
 export interface QuorumParams {
   readonly nodes?: readonly string[] | undefined;
@@ -95,6 +96,7 @@ export const quorum: ObserverKind<QuorumParams> = {
       membershipOf,
     );
   },
+  chain: quorumChain,
   load: async () => (await import('./quorum-run.ts')).startQuorum,
 };
 

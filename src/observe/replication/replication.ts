@@ -6,6 +6,7 @@ import { severalClusters } from '../ask/one-cluster.ts';
 import { names, poll } from '../parameters.ts';
 import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { replicationChain } from './replication-chain.ts';
 
 export interface ReplicationParams {
   readonly nodes?: readonly string[] | undefined;
@@ -97,6 +98,7 @@ export const replication: ObserverKind<ReplicationParams> = {
     if (servers.length === 0) return { message: `no node of the lab runs any of ${images}` };
     return severalClusters(topology.nodes.filter(({ name }) => servers.includes(name)));
   },
+  chain: replicationChain,
   load: async () => (await import('./replication-run.ts')).startReplication,
 };
 

@@ -6,6 +6,7 @@ import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names, vlan } from '../parameters.ts';
 import type { ShownSignal, ShownState } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { stpChain } from './stp-chain.ts';
 
 export interface StpParams {
   readonly bridges?: readonly string[] | undefined;
@@ -90,6 +91,7 @@ export const stp: ObserverKind<StpParams> = {
       known.includes(name) ? undefined : `'${name}' is no bridge (bridges: ${known.join(', ')})`,
     );
   },
+  chain: stpChain,
   load: async () => (await import('./stp-run.ts')).startStp,
 };
 

@@ -5,6 +5,7 @@ import { refuseLinks } from '../lab-view.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names } from '../parameters.ts';
 import { instance } from '../signal-path.ts';
+import { trafficChain } from './traffic-chain.ts';
 
 export interface TrafficParams {
   /** link ids, endpoints or `a~b`; all links when it is missing */
@@ -56,6 +57,7 @@ export const traffic: ObserverKind<TrafficParams> = {
     ];
   },
   refuse: ({ links }, topology) => refuseLinks(links, topology, ['links']),
+  chain: trafficChain,
   load: async () => (await import('./traffic-run.ts')).startTraffic,
 };
 

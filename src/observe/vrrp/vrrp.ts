@@ -8,6 +8,7 @@ import type { ObserverKind } from '../observer.ts';
 import { names, vlan } from '../parameters.ts';
 import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { vrrpChain } from './vrrp-chain.ts';
 
 export interface VrrpParams {
   /** the virtual router id, 1..255 */
@@ -111,6 +112,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
       ? { message: 'no node of the lab can be a VRRP router' }
       : undefined;
   },
+  chain: vrrpChain,
   load: async () => (await import('./vrrp-run.ts')).startVrrp,
 };
 

@@ -3,6 +3,7 @@ import { refuseNodes } from '../../observe/lab-view.ts';
 import { count } from '../../scenario/units.ts';
 import type { ProbeKind } from '../probe.ts';
 import { pattern, requestShape, requestSignals, type RequestParams } from '../requests/requests.ts';
+import { requestsChain } from '../requests/requests-chain.ts';
 
 export interface CommandParams extends RequestParams {
   readonly from: string;
@@ -32,5 +33,6 @@ export const command: ProbeKind<CommandParams> = {
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',
   signals: (id, params) => requestSignals(id, params, `'${params.run.join(' ')}'`),
   refuse: ({ from }, topology) => refuseNodes(from, topology, ['from']),
+  chain: requestsChain,
   load: async () => (await import('./command-run.ts')).startCommand,
 };

@@ -9,6 +9,7 @@ import {
   sessionKey,
   type RequestParams,
 } from '../requests/requests.ts';
+import { requestsChain } from '../requests/requests-chain.ts';
 
 export interface HttpParams extends ProbeEnds, RequestParams {
   readonly port: number;
@@ -51,5 +52,6 @@ export const http: ProbeKind<HttpParams> = {
   signals: (id, params) => requestSignals(id, params, `GET ${params.path} of ${params.to}`),
   shows: shownFlow,
   refuse: refuseEnds,
+  chain: requestsChain,
   load: async () => (await import('./http-run.ts')).startHttp,
 };

@@ -12,6 +12,7 @@ import { stores, type StoreName } from '../../store/registry.ts';
 import { isAddress } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 import { answerSignals, requestShape, type RequestParams } from '../requests/requests.ts';
+import { ledgerChain } from './ledger-chain.ts';
 
 export interface LedgerParams extends RequestParams {
   readonly store: StoreName;
@@ -101,6 +102,7 @@ export const ledger: ProbeKind<LedgerParams> = {
   signals: ledgerSignals,
   shows: shownClients,
   refuse: refuseLedger,
+  chain: ledgerChain,
   load: async () => (await import('./ledger-run.ts')).startLedger,
 };
 

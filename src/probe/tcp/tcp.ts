@@ -9,6 +9,7 @@ import {
   sessionKey,
   type RequestParams,
 } from '../requests/requests.ts';
+import { requestsChain } from '../requests/requests-chain.ts';
 
 export interface TcpParams extends ProbeEnds, RequestParams {
   /** of a service in `to`; without it the probe has a server of its own there, which sends back what it gets */
@@ -57,5 +58,6 @@ export const tcp: ProbeKind<TcpParams> = {
     }
     return refuseEnds(params, topology);
   },
+  chain: requestsChain,
   load: async () => (await import('./tcp-run.ts')).startTcp,
 };

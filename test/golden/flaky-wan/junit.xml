@@ -24,6 +24,15 @@ observed: gw.masters &lt;= 1 did not hold for 5.74 s in 7 episodes, longest 2.39
 margin: -2 episodes
 when: 31.94 s .. 32.33 s, 44.94 s .. 45.33 s, 100.94 s .. 101.33 s, 188.94 s .. 189.33 s, 193.94 s .. 194.33 s, 212.94 s .. 214.33 s, 257.94 s .. 260.33 s
 
+what happened:
+ 20.000 s  step bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms
+223.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, until 224.3 s
+255.310 s  gw: 5 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, until 259.3 s
+257.939 s  gw: fw-b took the address of group 51
+257.939 s  the violation begins: gw.masters = 2
+260.330 s  gw: fw-b no longer held the address of group 51
+260.330 s  the violation ends: gw.masters = 1
+
 bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms, in force since 20 s (11.94 s before)
    30.310 s  frame  sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
    31.310 s  frame  sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
@@ -58,6 +67,15 @@ report: report.html</system-out>
 expected: never tree.roots &gt; 1 during run
 observed: tree.roots &gt; 1 held for 26.2 s in one episode
 when: 450 s .. 476.2 s
+
+what happened:
+430.000 s  step deaf: black-hole
+430.310 s  gw: 45 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, until 474.3 s
+432.939 s  gw: fw-b took the address of group 51
+450.000 s  the violation begins: tree.roots = 2
+475.000 s  step deaf: out of force
+475.330 s  gw: fw-b no longer held the address of group 51
+476.200 s  the violation ends: tree.roots = 1
 run: 20261121-093000-flaky-wan-1
 report: report.html</failure>
     </testcase>
@@ -67,6 +85,13 @@ report: report.html</failure>
 observed: users-b.ok did not hold for 29.3 s in 10 episodes, longest 2.93 s
 when: 340.02 s .. 342.95 s, 346.02 s .. 348.95 s, 352.02 s .. 354.95 s, 358.02 s .. 360.95 s, 364.02 s .. 366.95 s, 370.02 s .. 372.95 s, 376.02 s .. 378.95 s, 382.02 s .. 384.95 s, 388.02 s .. 390.95 s, 394.02 s .. 396.95 s
 note: known: probes of site b cross the link
+
+what happened:
+340.000 s  step flapping: black-hole, 2s of every 6s
+340.020 s  the violation begins: users-b.ok = false
+340.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, until 341.3 s
+342.000 s  step flapping: out of force
+342.950 s  the violation ends: users-b.ok = true
 run: 20261121-093000-flaky-wan-1
 report: report.html</system-out>
     </testcase>

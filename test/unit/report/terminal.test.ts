@@ -38,10 +38,7 @@ describe('the end of a run in the terminal', () => {
   it('has what failed whole, with what led to it, and the rest in a line', () => {
     const text = terminalSummary(answered, plain);
     assert.match(text, /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m); // prettier-ignore
-    assert.match(
-      text,
-      /VRRPv2 vrid 51 prio 150 from 10\.0\.0\.2 {2}LOST\n.*the violation begins\n/,
-    );
+    assert.match(text, /5 adverts of 10\.0\.0\.2 .*\n.*fw-b took .*\n.*the violation begins/);
     assert.match(text, /^✗ {2}the tree never loops$/m);
     assert.match(text, /^4 other checks held\.$/m);
     assert.match(text, /^~ {2}known to fail: site b is up through the flaps \(29\.3 s\): probes/m);
@@ -50,7 +47,7 @@ describe('the end of a run in the terminal', () => {
 
   it('of a pass has few lines, and that nobody felt a fault', () => {
     const text = terminalSummary(passed, plain);
-    assert.ok(text.split('\n').length < 12, text);
+    assert.ok(text.split('\n').length < 17, text);
     assert.match(text, /^All 4 checks held; no frame met 'deaf'\.$/m);
   });
 
@@ -106,6 +103,7 @@ describe('the end of a run in the terminal', () => {
     const checks = report.checks.map((check) => ({
       ...{ ...check, name: evil, observed: evil, known: evil, notes: [evil] },
       excerpt: [` 1.000 s  ${evil}`, ' 1.000 s  ------ the violation begins'],
+      chain: { events: [{ atMs: 1, type: 'seen', by: evil, text: evil }], omitted: 0 },
     }));
     const one = {
       ...{ ...report, checks, notes: [evil] },

@@ -1,6 +1,7 @@
 import { budgetText, marginText, msText, OUTCOME_WORDS, spanMsText } from '../../figures.ts';
 import type { ReportCheck } from '../../report.ts';
 import type { FurtherViolations } from '../page-data.ts';
+import { Chain } from './chain.tsx';
 import { data, lookAt } from './state.ts';
 import { violationText } from './violations.ts';
 import { glued } from './words.ts';
@@ -61,6 +62,7 @@ function Check({ check }: { readonly check: ReportCheck }) {
         <Strip check={check} />
         <Violations check={check} />
       </div>
+      {check.chain !== undefined && <Chain chain={check.chain} />}
       {check.excerpt.length > 0 && (
         <details class="excerpt">
           <summary>What the wires said around the first violation</summary>

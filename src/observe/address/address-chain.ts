@@ -1,0 +1,11 @@
+import type { ChainEvent, ChainLog } from '../chain.ts';
+
+export function addressChain(
+  log: ChainLog,
+  { address }: { readonly address: string },
+): readonly ChainEvent[] {
+  return log.changes(
+    'holds',
+    ({ keys: [node], to }) => `${node} ${to === true ? 'took' : 'no longer held'} ${address}`,
+  );
+}

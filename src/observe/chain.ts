@@ -1,0 +1,37 @@
+import type { RoutingProtocol } from '../record/routing-events.ts';
+import type { SignalValue } from '../scenario/expression/ast.ts';
+
+/** One fact of the chain of events under a failed check. It says what happened, and never what caused it. */
+export interface ChainEvent {
+  readonly atNs: number;
+  /** of what went on for a while */
+  readonly untilNs?: number;
+  /** 'fw-b took the virtual address' */
+  readonly text: string;
+}
+
+/** A signal went from one known value to another. */
+export interface SignalChange {
+  /** the keys of the instance; '' where it has fewer: of `tree.state["sw3","eth3"]` 'sw3' and 'eth3' */
+  readonly keys: readonly [string, string];
+  readonly from: NonNullable<SignalValue>;
+  readonly to: NonNullable<SignalValue>;
+  /** another signal of the same observer at that moment, by its path without the id */
+  readonly read: (path: string) => SignalValue;
+}
+
+/** The log around a violation, as the rule of one observer or probe sees it. It finds the facts; the rule words them. */
+export interface ChainLog {
+  /**
+   * Changes of `<id>.<name>` and of all its instances.
+   * @param say undefined: not worth a line
+   */
+  changes(name: string, say: (change: SignalChange) => string | undefined): readonly ChainEvent[];
+  /**
+   * Control frames that entered a wire one after the other, and did not leave it.
+   * @param name a plural for the frames that count as one series, from the summary of one; undefined: not this observer's
+   */
+  losses(protocol: string, name: (summary: string) => string | undefined): readonly ChainEvent[];
+  /** Neighbours and sessions that went or came, in the words of their daemons. */
+  detections(protocol: RoutingProtocol): readonly ChainEvent[];
+}

@@ -1,0 +1,7 @@
+import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
+
+export function requestsChain(log: ChainLog): readonly ChainEvent[] {
+  return log.changes('problem', ({ to }) =>
+    to === 'none' ? 'a request succeeded again' : `a request failed: ${to}`,
+  );
+}

@@ -1,0 +1,64 @@
+import { lastStepAt, valueAt, type SignalHistory } from '../../check/signal-history.ts';
+import type { Span } from '../../check/truth.ts';
+import { textOfNs } from '../../check/words.ts';
+import type { ChainEvent, ChainLog, SignalChange } from '../../observe/chain.ts';
+import type { ChainSource } from './chain-source.ts';
+import { lostFrames } from './lost-frames.ts';
+
+/** What the rule of the observer or probe with this id is given of a span of the run. */
+export function chainLog(id: string, span: Span, source: ChainSource): ChainLog {
+  const { histories } = source.context;
+  return {
+    changes: (name, say) =>
+      [...histories.values()].flatMap((history) => {
+        const keys = keysOf(history.name, `${id}.${name}`);
+        if (keys === undefined) return [];
+        return [...knownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
+          const text = say({
+            keys,
+            from,
+            to,
+            read: (path) => valueAt(histories.get(`${id}.${path}`), atNs),
+          });
+          if (text === undefined) return [];
+          const doubt = earliestNs < atNs ? ` (at some time since ${textOfNs(earliestNs)})` : '';
+          return [{ atNs, text: text + doubt }];
+        });
+      }),
+    losses: (protocol, name) => lostFrames(protocol, name, span, source),
+    detections: (protocol) =>
+      source.events.flatMap((event): ChainEvent[] =>
+        event.type === 'routing-step' &&
+        event.protocol === protocol &&
+        event.stage === 'detected' &&
+        event.since >= span.fromNs &&
+        event.since <= span.toNs
+          ? [{ atNs: event.since, text: `${event.node}: ${event.what}` }]
+          : [],
+      ),
+  };
+}
+
+/** undefined: the signal is neither this path nor an instance of it */
+function keysOf(signal: string, path: string): SignalChange['keys'] | undefined {
+  if (signal !== path && !signal.startsWith(`${path}[`)) return undefined;
+  const [, first = '', , second = ''] = signal.split('"');
+  return [first, second];
+}
+
+interface KnownChange extends Pick<SignalChange, 'from' | 'to'> {
+  readonly atNs: number;
+  /** before `atNs` where the signal was unknown in between */
+  readonly earliestNs: number;
+}
+
+/** A value that is only known again is no change. */
+function* knownChanges({ fromNs, values }: SignalHistory, span: Span): Generator<KnownChange> {
+  const last = lastStepAt(fromNs, span.toNs);
+  for (let i = lastStepAt(fromNs, span.fromNs - 1) + 1; i <= last; i++) {
+    const before = values[i - 1] === null ? i - 2 : i - 1;
+    const [from = null, to = null] = [values[before], values[i]];
+    if (from === null || to === null || from === to) continue;
+    yield { from, to, atNs: fromNs[i]!, earliestNs: fromNs[before + 1]! };
+  }
+}

@@ -1,0 +1,153 @@
+import { blamedSignals } from '../../check/blame.ts';
+import type { CheckResult } from '../../check/result.ts';
+import { lastStepAt, ownerOf, valueAt, type SignalHistory } from '../../check/signal-history.ts';
+import type { Span } from '../../check/truth.ts';
+import { textOfNs } from '../../check/words.ts';
+import type { ChainEvent } from '../../observe/chain.ts';
+import { observerKind } from '../../observe/registry.ts';
+import { probeKind } from '../../probe/registry.ts';
+import { ofAnyVersion } from '../html/network/of-any-version.ts';
+import type { ReportChain, ReportChainEvent } from '../report.ts';
+import { shownValue } from '../signal-summary.ts';
+import { chainLog } from './chain-log.ts';
+import type { ChainSource } from './chain-source.ts';
+import { actingSpans, labEvents, stepEvents } from './run-events.ts';
+
+/** What a person reads under a check; the page and events.ndjson have the rest. */
+const MOST_STEP_EVENTS = 3;
+const MOST_SEEN_EVENTS = 7;
+const MOST_VALUES = 3;
+
+type Told = ChainEvent & Pick<ReportChainEvent, 'type' | 'by'>;
+
+/** What the log holds from the faults before a check's decisive violation to its end. undefined: the check did not fail. */
+export function chainOf(check: CheckResult, source: ChainSource): ReportChain | undefined {
+  if (check.outcome !== 'fail' && check.outcome !== 'known') return undefined;
+  const violation = decisiveViolation(check);
+  if (violation === undefined) return undefined;
+  const { histories } = source.context;
+  const blamed = blamedSignals(
+    { ...check, violations: [violation] },
+    source.run.plan,
+    histories,
+  ).flatMap((path) => histories.get(path) ?? []);
+  const outage = { fromNs: onsetNs(violation, blamed), toNs: violation.toNs };
+  const span = { fromNs: leadInNs(outage.fromNs, source), toNs: violation.toNs };
+  const steps = stepEvents(span, source).map((event): Told => ({ ...event, type: 'step' }));
+  // what came before the previous violation ended is the story of that one
+  const previous = check.violations.findLast(({ toNs }) => toNs < outage.fromNs);
+  const since = { ...span, fromNs: Math.max(span.fromNs, (previous?.toNs ?? 0) + 1) };
+  const seen = seenEvents(since, outage, new Set(blamed.map(({ name }) => ownerOf(name))), source);
+  const kept = [
+    ...nearestFirst(steps, outage).slice(0, MOST_STEP_EVENTS),
+    ...seen.slice(0, MOST_SEEN_EVENTS),
+  ];
+  return {
+    events: [...kept, ...checkEvents(check, violation, blamed)]
+      .sort((a, b) => a.atNs - b.atNs)
+      .map(({ atNs, type, by, text }) => ({
+        atMs: Math.round(atNs) / 1e6,
+        type,
+        ...(by !== undefined && { by }),
+        text,
+      })),
+    omitted: steps.length + seen.length - kept.length,
+  };
+}
+
+function decisiveViolation({ form, violations, budget, window }: CheckResult): Span | undefined {
+  if (form === 'settled') return window ?? undefined;
+  if (form === 'back') return violations.at(-1);
+  if (budget.every(({ allowed }) => allowed === 0)) return violations[0];
+  return violations.toSorted((a, b) => b.toNs - b.fromNs - (a.toNs - a.fromNs))[0];
+}
+
+/** A check's window cuts a violation short: its signals may have gone wrong long before. */
+function onsetNs(violation: Span, blamed: readonly SignalHistory[]): number {
+  const changedNs = Math.max(
+    0,
+    ...blamed.map(({ fromNs }) => fromNs[lastStepAt(fromNs, violation.fromNs)] ?? 0),
+  );
+  return changedNs > 0 ? changedNs : violation.fromNs;
+}
+
+/** Since when the steps have acted that do at a moment, or the last one before it. */
+function leadInNs(atNs: number, source: ChainSource): number {
+  const before = actingSpans(source)
+    .filter(({ fromNs }) => fromNs <= atNs)
+    .sort((a, b) => a.fromNs - b.fromNs);
+  return (before.find(({ toNs }) => toNs > atNs) ?? before.at(-1))?.fromNs ?? 0;
+}
+
+/**
+ * What the rules tell, the most telling first. They take turns, so that one busy protocol does not crowd out the others, and those
+ * whose signals made the violation have two turns for one. Other probes only suffered too, and are not asked.
+ */
+function seenEvents(
+  span: Span,
+  outage: Span,
+  blamed: ReadonlySet<string>,
+  source: ChainSource,
+): readonly Told[] {
+  const { observers, probes } = source.run.plan;
+  const byRule = [
+    ...observers.map((each) => ({ ...each, found: observerKind(each.kind) })),
+    ...probes
+      .filter(({ id }) => blamed.has(id))
+      .map((each) => ({ ...each, found: probeKind(each.kind) })),
+  ].map(({ id, params, found }) => {
+    const events = ofAnyVersion(() => found?.chain?.(chainLog(id, span, source), params)) ?? [];
+    return events.map((event): Told => ({ ...event, type: 'seen', by: id }));
+  });
+  const ofLab = labEvents(span, source).map((event): Told => ({ ...event, type: 'seen' }));
+  const inTurns = [ofLab, ...byRule]
+    .flatMap((events) =>
+      nearestFirst(events, outage).map((event, i) => ({
+        event,
+        turn: (i + 1) * (blamed.has(event.by ?? '') ? 1 : 2),
+      })),
+    )
+    .sort((a, b) => a.turn - b.turn);
+  // two observers may have seen the same
+  return [...new Map(inTurns.map(({ event }) => [`${event.atNs} ${event.text}`, event])).values()];
+}
+
+/** By the distance to the beginning or the end of an outage. */
+function nearestFirst(events: readonly Told[], { fromNs, toNs }: Span): readonly Told[] {
+  const distance = ({ atNs, untilNs = atNs }: Told): number =>
+    Math.min(...[fromNs, toNs].map((ns) => Math.max(0, atNs - ns, ns - untilNs)));
+  return events.toSorted((a, b) => distance(a) - distance(b));
+}
+
+function checkEvents(
+  { budget, window }: CheckResult,
+  { fromNs, toNs }: Span,
+  blamed: readonly SignalHistory[],
+): readonly Told[] {
+  const told = (atNs: number, what: string): Told => {
+    const values = blamed
+      .slice(0, MOST_VALUES)
+      .map((history) => `${history.name} = ${shownValue(valueAt(history, atNs), history)}`);
+    return {
+      atNs,
+      type: 'check',
+      text: values.length === 0 ? what : `${what}: ${values.join(', ')}`,
+    };
+  };
+  if (fromNs === toNs) return [told(fromNs, 'the check fails')];
+  const events = [told(fromNs, 'the violation begins')];
+  const allowedNs = budget.find(({ of }) => of === 'within')?.allowed ?? Infinity;
+  const dueNs = (window?.fromNs ?? 0) + allowedNs;
+  if (dueNs > fromNs && dueNs <= toNs) {
+    events.push({
+      atNs: dueNs,
+      type: 'check',
+      text: `the time allowed, ${textOfNs(allowedNs)}, is over`,
+    });
+  }
+  // else it was only the window that ended, or what is known
+  const hasEnded = blamed.some(
+    (history) => history.fromNs.includes(toNs) && valueAt(history, toNs) !== null,
+  );
+  return hasEnded ? [...events, told(toNs, 'the violation ends')] : events;
+}

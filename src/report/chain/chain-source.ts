@@ -1,0 +1,14 @@
+import type { CheckContext } from '../../check/check-context.ts';
+import type { RunResult } from '../../check/result.ts';
+import type { RunEvent } from '../../record/events.ts';
+import type { RunFile } from '../../record/run-file.ts';
+import type { FrameStory } from '../frames.ts';
+
+/** What chains of events are made from. */
+export interface ChainSource {
+  readonly run: RunFile;
+  readonly events: readonly RunEvent[];
+  readonly result: RunResult;
+  readonly context: CheckContext;
+  readonly frames: readonly FrameStory[];
+}

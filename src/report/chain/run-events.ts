@@ -1,0 +1,55 @@
+import type { Span } from '../../check/truth.ts';
+import type { ChainEvent } from '../../observe/chain.ts';
+import { faultName } from '../excerpt.ts';
+import type { ChainSource } from './chain-source.ts';
+
+/** When each step acted: its faults were in force, or its command ran. */
+export function actingSpans({
+  context: { times },
+}: ChainSource): readonly (Span & { readonly id: string })[] {
+  return [...times.steps.values()].flatMap(({ id, active, startNs, endNs }) =>
+    (active.length > 0 ? active : [{ fromNs: startNs, toNs: endNs ?? times.endNs }]).map(
+      (span) => ({ ...span, id }),
+    ),
+  );
+}
+
+/** The edges of steps that acted in a span, with their beginning however long before. */
+export function stepEvents(span: Span, source: ChainSource): readonly ChainEvent[] {
+  const { run, context } = source;
+  if (run.noFaults) return [];
+  const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
+  return actingSpans(source).flatMap(({ id, fromNs, toNs }) => {
+    const step = steps.get(id);
+    if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
+    if (step.act !== undefined)
+      return [{ atNs: fromNs, text: `step ${id}: a command in ${step.act.node}` }];
+    const hasEnded = toNs <= span.toNs && toNs < context.times.endNs;
+    return [
+      { atNs: fromNs, untilNs: toNs, text: `step ${faultName(step)}` },
+      ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: out of force` }] : []),
+    ];
+  });
+}
+
+/** What no observer is needed for: daemons and nodes that ended or started, and records that were lost. */
+export function labEvents(span: Span, { events }: ChainSource): readonly ChainEvent[] {
+  return events.flatMap((event) => {
+    const atNs = event.t;
+    if (atNs < span.fromNs || atNs > span.toNs) return [];
+    switch (event.type) {
+      case 'service-exited': {
+        const how = event.signal ?? `exit code ${String(event.code)}`;
+        return [{ atNs, text: `${event.service} on ${event.node} ended (${how})` }];
+      }
+      case 'service-started':
+        return [{ atNs, text: `${event.service} on ${event.node} started` }];
+      case 'node-down':
+        return [{ atNs, text: `${event.node} went down` }];
+      case 'gap':
+        return [{ atNs, text: `records of ${event.source} were lost: events may be missing here` }];
+      default:
+        return [];
+    }
+  });
+}

@@ -1,0 +1,208 @@
+import assert from 'node:assert/strict';
+import { probeKind } from '../../../../src/probe/registry.ts';
+import { chainLines } from '../../../../src/report/chain/chain-lines.ts';
+import { judgeLogs } from '../../../../src/report/render-reports.ts';
+import { always, back, during, edge, makeRun, S } from '../../check/make-run.ts';
+
+const way = { link: 'dci', direction: 'a>b' };
+const target = { directions: [way], endpoints: [] };
+const step = {
+  id: 'cut',
+  describe: 'black-hole dci',
+  active: [],
+  faults: [{ kind: 'black-hole', params: {}, target }],
+};
+
+/** A signal from its values by the second. */
+function values(bySecond) {
+  return Object.entries(bySecond).map(([at, value]) => [Number(at), value]);
+}
+
+/** The chain of a run in which `cut` is in force from 10 s to 30 s, and `x.n` is 2 from 14 s to 31 s. */
+function chain({
+  kind = 'vrrp',
+  params = { group: 51 },
+  signals = {},
+  isProbe = false,
+  ...spec
+} = {}) {
+  const watched = [{ id: 'x', kind, params, ok: { lossBelow: 1, windowNs: 0 } }];
+  const all = Object.entries({ n: { 0: 1, 14: 2, 31: 1 }, ...signals });
+  const { run, events } = makeRun({
+    steps: { cut: [10, 30] },
+    checks: [always('x.n == 1')],
+    signals: Object.fromEntries(all.map(([path, each]) => [`x.${path}`, values(each)])),
+    plan: { steps: [step], observers: isProbe ? [] : watched, probes: isProbe ? watched : [] },
+    ...spec,
+  });
+  return judgeLogs({ run, events, digest: '', host: undefined }).report.checks[0].chain;
+}
+
+function seen(spec) {
+  return chain(spec)
+    .events.filter(({ by }) => by === 'x')
+    .map(({ text }) => text);
+}
+
+function frames(
+  stage,
+  seconds,
+  summary = 'VRRPv2 vrid 51 prio 150 from 10.0.0.2',
+  protocol = 'vrrp',
+) {
+  return seconds.map((at) => ({ t: at * S, type: 'frame', protocol, ...way, stage, summary }));
+}
+
+function dose(quantity) {
+  return {
+    t: 30 * S,
+    type: 'dose',
+    step: 'cut',
+    fault: 0,
+    ...way,
+    quantity,
+    asked: 1,
+    measured: 1,
+    seen: 9,
+    hit: 9,
+  };
+}
+
+describe('the chain of events under a check', () => {
+  const lost = frames('in', [11, 12, 13]);
+
+  it('goes from the fault to the end of the violation', () => {
+    const signals = { 'holds["fw-b"]': { 0: false, 14: true, 31: false, 50: true } };
+    assert.deepEqual(chainLines(chain({ signals, more: lost })), [
+      '10.000 s  step cut: black-hole dci',
+      '11.000 s  x: 3 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, until 13 s',
+      '14.000 s  x: fw-b took the address of group 51',
+      '14.000 s  the violation begins: x.n = 2',
+      '30.000 s  step cut: out of force',
+      '31.000 s  x: fw-b no longer held the address of group 51',
+      '31.000 s  the violation ends: x.n = 1',
+    ]);
+  });
+
+  it('is under a known failure, and not under a check that kept its budget', () => {
+    assert.ok(chain({ checks: [always('x.n == 1', {}, during('run'), 'known')] }));
+    assert.equal(chain({ checks: [always('x.n == 1', { total: 60 })] }), undefined);
+  });
+
+  it('is about the longest violation of a budget, without the story of the one before', () => {
+    const spec = {
+      checks: [always('x.n == 1', { longest: 2 })],
+      signals: { n: { 0: 1, 14: 2, 15: 1, 20: 2, 25: 1 } },
+      more: lost,
+    };
+    assert.deepEqual(
+      chain(spec).events.map(({ atMs }) => atMs),
+      [10_000, 20_000, 25_000],
+    );
+  });
+
+  it('looks back before the window, and marks the deadline', () => {
+    const text = chainLines(
+      chain({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost }),
+    ).join('\n');
+    assert.match(text, /3 adverts[^]*30\.500 s {2}the time allowed, 500 ms, is over/);
+  });
+
+  it('does not take the end of the window, or of what is known, for the end of the violation', () => {
+    for (const spec of [
+      { checks: [always('x.n == 1', {}, during('cut'))] },
+      { signals: { n: { 0: 1, 14: 2, 20: null } } },
+    ]) {
+      assert.doesNotMatch(chainLines(chain(spec)).join('\n'), /violation ends/);
+    }
+  });
+
+  it('names no step in a control run', () => {
+    const { run, events } = makeRun({
+      checks: [always('x.n == 1')],
+      signals: { 'x.n': values({ 0: 1, 14: 2 }) },
+      plan: { steps: [{ ...step, startNs: 10 * S, endNs: 30 * S }] },
+    });
+    const { report } = judgeLogs({ run: { ...run, noFaults: true }, events, digest: '' });
+    assert.deepEqual(
+      report.checks[0].chain.events.map(({ type }) => type),
+      ['check'],
+    );
+  });
+
+  it('counts no losses across a frame that passed, nor of another group or VLAN', () => {
+    assert.deepEqual(seen({ more: [...lost, ...frames('out', [12.001])] }), []);
+    assert.deepEqual(seen({ more: lost, params: { group: 5 } }), []);
+    const tagged = frames('in', [12], `VLAN 7: ${lost[0].summary}`);
+    assert.deepEqual(seen({ more: [lost[0], ...tagged] }), []);
+  });
+
+  for (const hole of [
+    { type: 'gap', source: 'capture', lost: 9 },
+    { type: 'frames-left-out', ...way, stage: 'out', count: 9 },
+  ]) {
+    it(`proves no loss by a ${hole.type}, and no row across it`, () => {
+      const more = [...lost, { ...hole, since: 12.4 * S, t: 12.6 * S }];
+      assert.deepEqual(seen({ more }), []);
+      assert.match(seen({ more: [...more, dose('cut')] }).join(), /^2 adverts .* until 12 s$/);
+    });
+  }
+
+  it('does not call frames lost that may have waited', () => {
+    assert.match(seen({ more: [...lost, dose('delay')] })[0], /lost or held up/);
+  });
+
+  it('invents no change, and no moment, where a signal was unknown', () => {
+    const signals = {
+      'holds["a"]': { 0: true, 11: null, 13: true },
+      'holds["b"]': { 0: false, 11: null, 13: true },
+      'holds["c"]': { 13: true },
+    };
+    assert.deepEqual(seen({ signals }), [
+      'b took the address of group 51 (at some time since 11 s)',
+    ]);
+  });
+
+  it('stays short, and says how much it leaves out', () => {
+    const signals = Object.fromEntries(
+      Array.from({ length: 50 }, (_, i) => [
+        `holds["r${i}"]`,
+        { 0: false, [i === 49 ? 14 : 20]: true },
+      ]),
+    );
+    assert.equal(chain({ signals }).omitted, 43);
+    assert.match(seen({ signals })[0], /^r49 took/);
+  });
+
+  it('is there for a run whose observers this version does not understand', () => {
+    assert.deepEqual(seen({ kind: 'of-the-future' }), []);
+    assert.deepEqual(seen({ params: null }), []);
+  });
+
+  const rules = [
+    ['address', 'holds["a"]', false, true, 'a took 2001:db8::1'],
+    ['link', 'up["dci"]', true, false, 'link dci went down'],
+    [
+      'stp',
+      'state["s","e1"]',
+      'blocking',
+      'listening',
+      'port s:e1 went from blocking to listening',
+    ],
+    ['stp', 'root', 's', 'several', 'the bridges named different roots'],
+    ['quorum', 'leader', 'a', 'b', 'a majority followed b'],
+    ['replication', 'role["b"]', 'replica', 'primary', 'b went from replica to primary'],
+    ['traffic', 'overflow["dci"]', 0, 40, 'dci dropped frames for want of room'],
+    ['http', 'problem', 'none', 'refused', 'a request failed: refused'],
+    ['ledger', 'told["c"]', 'acked', 'failed', 'a request of c failed'],
+  ];
+  for (const [kind, path, from, to, text] of rules) {
+    it(`has ${kind} say: ${text}`, () => {
+      const signals = { [path]: { 0: from, 12: to } };
+      const isProbe = probeKind(kind) !== undefined;
+      assert.deepEqual(seen({ kind, isProbe, params: { address: '2001:db8::1' }, signals }), [
+        text,
+      ]);
+    });
+  }
+});
