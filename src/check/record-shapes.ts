@@ -146,6 +146,12 @@ const EVENTS: Shapes<RunEvent> = {
     ...{ node: text, protocol: text },
     timers: listOf(fields({ name: text, valueNs: number })),
   },
+  'routes-changed': {
+    ...{ observer: text, node: text },
+    routes: listOf(fields({ via: orNull(text), prefixes: texts })),
+  },
+  'flow-started': { probe: text, address: text },
+  'flow-disordered': { probe: text, count: number, ...took },
   'store-request': {
     ...{ ledger: text, client: text, member: text, since: number },
     ...{ told: oneOf('acked', 'failed', 'unknown'), problem: optional(text) },

@@ -53,6 +53,9 @@ export function isWorthALine(plan: Plan): (event: RunEvent) => boolean {
       case 'probe':
       case 'routing-step':
       case 'routing-timers':
+      case 'routes-changed':
+      case 'flow-started':
+      case 'flow-disordered':
       case 'store-request':
       case 'store-closed':
         return false;

@@ -118,6 +118,11 @@ export function setLinkUp(index: number, up: boolean, about: string): NetlinkReq
   };
 }
 
+/** Changes nothing of the loopback, under the lock that changes of links hold: answered when those are done. */
+export function awaitLinkChanges(): NetlinkRequest {
+  return { about: 'wait for links', type: RTM_LINK.NEW, flags: 0, body: interfaceHeader(1) };
+}
+
 /** What a link that someone else made must have to be a wire end. */
 export function setLinkForWire(index: number, mtu: number, about: string): NetlinkRequest {
   return {

@@ -5,6 +5,7 @@ export { link } from './link/link.ts';
 export { ospf } from './ospf/ospf.ts';
 export { quorum } from './quorum/quorum.ts';
 export { replication } from './replication/replication.ts';
+export { routes } from './routes/routes.ts';
 export { stp } from './stp/stp.ts';
 export { traffic } from './traffic/traffic.ts';
 export { vrrp } from './vrrp/vrrp.ts';

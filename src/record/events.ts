@@ -2,7 +2,13 @@ import type { Dimension } from '../scenario/quantity.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { LabEvent } from './lab-events.ts';
 import type { StoreClosed, StoreContent, StoreRequest } from './ledger-events.ts';
-import type { RoutingStep, RoutingTimers } from './routing-events.ts';
+import type {
+  FlowDisordered,
+  FlowStarted,
+  RoutesChanged,
+  RoutingStep,
+  RoutingTimers,
+} from './routing-events.ts';
 import type {
   ActDone,
   ConditionState,
@@ -57,6 +63,9 @@ export type RunEventBody =
   | ProbeSecond
   | RoutingStep
   | RoutingTimers
+  | RoutesChanged
+  | FlowStarted
+  | FlowDisordered
   | StoreRequest
   | StoreContent
   | StoreClosed

@@ -26,3 +26,28 @@ export interface RoutingTimers {
   /** name: 'hello', 'dead', 'SPF delay', ...; one that differs among interfaces or sessions is there once for each value */
   readonly timers: readonly { readonly name: string; readonly valueNs: number }[];
 }
+
+/** Routes of a node's main table that came, went or changed, in order; the first of a node has those that it had. */
+export interface RoutesChanged {
+  readonly type: 'routes-changed';
+  readonly observer: string;
+  readonly node: string;
+  /** via: '10.0.12.2 eth1, 10.0.13.2 eth2', 'eth1', 'discard'; null: they are gone */
+  readonly routes: readonly { readonly via: string | null; readonly prefixes: readonly string[] }[];
+}
+
+/** The address that the packets of a probe are sent to: routes for it are the flow's. */
+export interface FlowStarted {
+  readonly type: 'flow-started';
+  readonly probe: string;
+  readonly address: string;
+}
+
+/** Packets of a probe that came twice, or after a later one: when the first and the last of them arrived. */
+export interface FlowDisordered {
+  readonly type: 'flow-disordered';
+  readonly probe: string;
+  readonly count: number;
+  readonly from: number;
+  readonly to: number;
+}

@@ -1,3 +1,4 @@
+import type { RoutesSeen } from '../route.ts';
 import type { AskedDose, Direction, WireDirection, WireWant } from '../want/want.ts';
 
 /**
@@ -35,6 +36,8 @@ export interface Room {
   stopStream(id: string): void;
   /** reports of type 'traffic' every so often, at multiples of it */
   watchTraffic(everyNs: number): void;
+  /** reports of type 'routes' for every node, starting with its whole table */
+  watchRoutes(): void;
   /** write down when the logs of daemons grow */
   watchLogs(logs: WatchedLogs): void;
   onReport(listener: (reports: readonly RoomReport[]) => void): void;
@@ -166,6 +169,8 @@ export type RoomReport =
       readonly scheduledNs: number;
       readonly fromNs: number;
       readonly toNs: number;
+      /** every direction that drops all frames from now on */
+      readonly cut: readonly WireDirection[];
       readonly inForce: readonly {
         readonly link: string;
         readonly direction: Direction;
@@ -173,6 +178,7 @@ export type RoomReport =
       }[];
     }
   | DoseReport
+  | ({ readonly type: 'routes' } & RoutesSeen)
   | {
       readonly type: 'frame';
       readonly tNs: number;

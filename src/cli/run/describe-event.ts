@@ -59,6 +59,9 @@ export function describeEvent(event: RunEvent, shown?: string): string | undefin
     case 'probe':
     case 'routing-step':
     case 'routing-timers':
+    case 'routes-changed':
+    case 'flow-started':
+    case 'flow-disordered':
     case 'store-request':
     case 'store-closed':
       return undefined;

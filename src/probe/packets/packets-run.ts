@@ -9,6 +9,7 @@ import type { StreamSpec, TraceSpec } from '../../wire/room.ts';
 import type { ProbeOk } from '../probe.ts';
 import { sinkOf, untilDecided } from './account-run.ts';
 import { PacketAccount } from './packet-account.ts';
+import { PacketOrder } from './packet-order.ts';
 import { SMALLEST_PACKET_BYTES, type PacketProbeParams } from './packets.ts';
 
 /** The packets and sockets of a probe; the room's worker sends and receives, it knows no protocol. */
@@ -50,10 +51,12 @@ export function startPackets(
     { timeoutNs: params.timeout, lossBelow: ok.lossBelow, windowNs: ok.windowNs },
     sinkOf(context, stream.delayName),
   );
+  const order = new PacketOrder();
   const sending: { begun: boolean; stopped: boolean } = { begun: false, stopped: false };
   const begin = (): void => {
     if (sending.begun || sending.stopped || !stream.connect()) return;
     sending.begun = true;
+    context.emit(room.now(), { type: 'flow-started', probe: id, address: stream.to });
     room.startStream(specOf(params, stream, id, room.now()));
   };
   begin();
@@ -65,6 +68,10 @@ export function startPackets(
     onReport(report) {
       if (report.type !== 'stream' || report.id !== id) return;
       account.add(report);
+      const disorder = order.add(report);
+      if (disorder !== undefined) {
+        context.emit(report.completeToNs, { type: 'flow-disordered', probe: id, ...disorder });
+      }
       if (report.isLast) ending.abort();
     },
     async known(toNs) {

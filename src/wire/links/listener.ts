@@ -32,6 +32,8 @@ const MESSAGE_BYTES = 32768;
 export interface ListenerEvents {
   link(nsid: number, link: LinkMessage): void;
   address(nsid: number, address: AddressMessage): void;
+  /** whatever it is about */
+  message?(nsid: number, message: NetlinkMessage): void;
   /** a dump of this namespace begins: what it does not name by `dumpEnded` is gone */
   dumpBegan(nsid: number, what: Dumped): void;
   dumpEnded(nsid: number, what: Dumped): void;
@@ -71,7 +73,11 @@ export class RoomListener {
     setReceiveBuffer(this.fd, bufferBytes);
     setNetlinkOption(this.fd, NETLINK_OPTION.LISTEN_ALL_NSID, 1);
     setNetlinkOption(this.fd, NETLINK_OPTION.GET_STRICT_CHK, 1);
-    for (const group of GROUPS) setNetlinkOption(this.fd, NETLINK_OPTION.ADD_MEMBERSHIP, group);
+    this.join(GROUPS);
+  }
+
+  join(groups: readonly number[]): void {
+    for (const group of groups) setNetlinkOption(this.fd, NETLINK_OPTION.ADD_MEMBERSHIP, group);
   }
 
   /** Report a namespace from now on; `done` is called when what was there has been reported. */
@@ -118,6 +124,7 @@ export class RoomListener {
 
   #one(nsid: number, message: NetlinkMessage): void {
     if (!this.#watched.has(nsid)) return;
+    this.#events.message?.(nsid, message);
     if (message.type === RTM_LINK.NEW || message.type === RTM_LINK.DEL) {
       this.#events.link(nsid, decodeLink(message));
     } else if (message.type === RTM_ADDRESS.NEW || message.type === RTM_ADDRESS.DEL) {

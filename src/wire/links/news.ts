@@ -1,5 +1,7 @@
 import type { AddressMessage } from '../../host/rtnetlink-address.ts';
 import type { LinkMessage } from '../../host/rtnetlink-link.ts';
+import { ROUTE_GROUPS } from '../../host/rtnetlink-route.ts';
+import type { NetlinkMessage } from '../../host/netlink.ts';
 import type { NetlinkSocket } from '../../host/netlink-socket.ts';
 import {
   RoomAddresses,
@@ -10,6 +12,7 @@ import {
 import { RoomListener, type Dumped, type ListenerEvents } from './listener.ts';
 import { RoomNodes } from './nodes.ts';
 import type { RoomReport } from '../room.ts';
+import { RoomRoutes } from './routes.ts';
 
 export interface NewsContext {
   readonly socket: NetlinkSocket;
@@ -21,7 +24,7 @@ export interface NewsContext {
   readonly bufferBytes?: number;
 }
 
-/** What the kernel tells of the interfaces and addresses of all nodes: kept, and reported where it is new. */
+/** What the kernel tells of the interfaces, addresses and routes of all nodes: kept, and reported where it is new. */
 export class RoomNews implements ListenerEvents {
   readonly nodes: RoomNodes;
   readonly interfaces: RoomInterfaces = new RoomInterfaces();
@@ -30,6 +33,7 @@ export class RoomNews implements ListenerEvents {
   readonly #listener: RoomListener;
   /** rtnetlink has no time stamps: when its messages were taken out of the socket */
   #heardNs = 0;
+  #routes: RoomRoutes | undefined;
 
   constructor(context: NewsContext) {
     this.#context = context;
@@ -61,6 +65,22 @@ export class RoomNews implements ListenerEvents {
   take(): void {
     this.#heardNs = this.#context.now();
     this.#listener.drain();
+    for (const seen of this.#routes?.reports(this.#heardNs) ?? []) {
+      this.#context.report({ type: 'routes', ...seen });
+    }
+  }
+
+  watchRoutes(): void {
+    if (this.#routes !== undefined) return;
+    this.#routes = new RoomRoutes();
+    this.#listener.join(ROUTE_GROUPS);
+    for (const node of this.nodes.all()) this.#routes.readAgain(node);
+    this.take();
+  }
+
+  message(nsid: number, message: NetlinkMessage): void {
+    const node = this.nodes.byNsid(nsid);
+    if (node !== undefined) this.#routes?.hear(node, message);
   }
 
   close(): void {

@@ -4,6 +4,7 @@ import { assignNsid, lookUpNsid } from '../../host/rtnetlink-namespace.ts';
 export interface WatchedNode {
   readonly name: string;
   nsid: number;
+  netnsFd: number;
   alive: boolean;
 }
 
@@ -16,6 +17,10 @@ export class RoomNodes {
 
   constructor(socket: NetlinkSocket) {
     this.#socket = socket;
+  }
+
+  all(): Iterable<WatchedNode> {
+    return this.#byName.values();
   }
 
   byName(name: string): WatchedNode | undefined {
@@ -40,8 +45,9 @@ export class RoomNodes {
     if (known !== undefined && this.#byNsid.get(known.nsid) === known) {
       this.#byNsid.delete(known.nsid);
     }
-    const node = known ?? { name, nsid, alive: true };
+    const node = known ?? { name, nsid, netnsFd, alive: true };
     node.nsid = nsid;
+    node.netnsFd = netnsFd;
     this.#byName.set(name, node);
     this.#byNsid.set(nsid, node);
     return nsid;

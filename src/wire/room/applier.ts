@@ -108,10 +108,13 @@ export class RoomApplier {
           .filter((text) => text !== '')
           .join('; '),
       }));
+    const cut = [...this.#states.values()]
+      .filter((state) => state.cut.length > 0)
+      .map(({ link, direction }) => ({ link, direction }));
     const { id, atNs: scheduledNs } = edge;
     return [
       ...this.#endedDoses(before, transition),
-      { type: 'edge', id, scheduledNs, fromNs, toNs, inForce },
+      { type: 'edge', id, scheduledNs, fromNs, toNs, cut, inForce },
     ];
   }
 

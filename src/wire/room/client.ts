@@ -116,6 +116,10 @@ class WorkerRoom implements Room {
     this.#send({ type: 'watch-traffic', everyNs });
   }
 
+  watchRoutes(): void {
+    this.#send({ type: 'watch-routes' });
+  }
+
   watchLogs(logs: WatchedLogs): void {
     this.#send({ type: 'watch-logs', ...logs });
   }

@@ -60,6 +60,9 @@ export class RoomCommands {
       case 'watch-traffic':
         parts.traffic.watch(command.everyNs, now());
         return;
+      case 'watch-routes':
+        parts.news.watchRoutes();
+        return;
       case 'watch-logs':
         parts.logTimes.start(command);
         return;

@@ -1,0 +1,33 @@
+import { addressBytes, canonicalAddress, familyOf } from './ip-address.ts';
+
+/** '10.0.0.0/24' of '10.0.0.7/24', '10.0.0.7/32' of '10.0.0.7': as the kernel's reports spell it. */
+export function networkOf(address: string, length: number = lengthOf(address)): string {
+  const bytes = addressBytes(hostOf(address));
+  for (const [i, byte] of bytes.entries()) {
+    bytes[i] = byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i)));
+  }
+  const text =
+    bytes.length === 4
+      ? bytes.join('.')
+      : canonicalAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
+  return `${text}/${length}`;
+}
+
+/** '10.0.0.7' of '10.0.0.7/24' and 'fe80::1' of 'fe80::1%eth1' */
+export function hostOf(address: string): string {
+  return address.replace(/[/%].*/, '');
+}
+
+export function isHostPrefix(prefix: string): boolean {
+  return lengthOf(prefix) === lengthOf(hostOf(prefix));
+}
+
+/** Every prefix that holds all of an address or a prefix, the longest first: the order in which routes match. */
+export function coveringPrefixes(address: string): readonly string[] {
+  const longest = lengthOf(address);
+  return Array.from({ length: longest + 1 }, (_, i) => networkOf(address, longest - i));
+}
+
+function lengthOf(address: string): number {
+  return Number(address.split('/')[1] ?? (familyOf(address) === 'ipv4' ? 32 : 128));
+}
