@@ -1,5 +1,6 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 import { signalsOf } from '../scenario/expression/evaluate.ts';
+import type { RoutingLog } from './convergence/routing-log.ts';
 import { everKnown, unknownText, type SignalHistories } from './signal-history.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
@@ -12,6 +13,8 @@ export interface CheckContext {
   readonly times: RunTimes;
   /** signals that tell of a while before a moment, and how long that is, ns */
   readonly lags: ReadonlyMap<string, number>;
+  /** made when it is first asked for: most runs have no use for it */
+  readonly routing: () => RoutingLog;
 }
 
 /** A check's findings before `known:` is applied. */

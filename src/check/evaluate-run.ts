@@ -3,6 +3,7 @@ import type { HostEvent, RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 import type { CheckContext } from './check-context.ts';
 import { judgeCheck } from './checks.ts';
+import { RoutingLog } from './convergence/routing-log.ts';
 import { judgeDose } from './dose.ts';
 import { endedAtOnce } from './ended-at-once.ts';
 import { judgeClean, judgeHost } from './host.ts';
@@ -70,9 +71,12 @@ export function checkContext(
   unwritten?: EndWithoutWord,
 ): CheckContext {
   const observers = new Set(run.plan.observers.map((observer) => observer.id));
+  const times = runTimes(run, events, unwritten);
+  let routing: RoutingLog | undefined;
   return {
     histories: signalHistories(events, observers),
-    times: runTimes(run, events, unwritten),
+    times,
+    routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
     lags: lagsOf(run.plan.probes),
   };
 }

@@ -3,6 +3,8 @@ import type { PlannedMeasure } from '../plan/plan.ts';
 import type { ClockName } from '../record/run-file.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { CheckContext } from './check-context.ts';
+import { flowConvergence } from './convergence/flow-convergence.ts';
+import { tableConvergence } from './convergence/table-convergence.ts';
 import { everKnown, unknownText, valueAt } from './signal-history.ts';
 import { signalsOf } from '../scenario/expression/evaluate.ts';
 import { shownUnit, type ShownUnit } from './shown-unit.ts';
@@ -48,6 +50,7 @@ export function measure(
 
 function figureOf(planned: PlannedMeasure, context: CheckContext, clock: ClockName): Figure {
   if (planned.form === 'value') return valueFigure(planned, context, clock);
+  if (planned.form === 'convergence') return convergenceFigure(planned, context, clock);
   const window = resolveWindow(planned.window, context.times);
   if (!window.found) return noFigure(window.why, null);
   const { endNs } = context.times;
@@ -144,6 +147,7 @@ function pick(form: PlannedMeasure['form'], numbers: readonly Weighted[]): numbe
     case 'count':
     case 'longest':
     case 'value':
+    case 'convergence':
       throw new Error(`'${form}' is not a figure of a range`);
     default:
       return form satisfies never;
@@ -182,6 +186,44 @@ function valueFigure(planned: PlannedMeasure, context: CheckContext, clock: Cloc
     n: 1,
     window,
     notes: typeof value === 'number' ? warpNotes(unit, clock) : [],
+  };
+}
+
+/** Of the first edge of a step, or of its last one. */
+function convergenceFigure(
+  { text: id, window }: PlannedMeasure,
+  context: CheckContext,
+  clock: ClockName,
+): Figure {
+  const edge = resolveEdge(window.from, context.times);
+  if (!edge.found) return noFigure(edge.why, null);
+  const isStart = window.from.edge === 'start';
+  const event = context
+    .routing()
+    .events.filter(({ causes }) =>
+      causes.some(({ step, kind }) => step === window.from.of && (isStart || kind !== 'failing')),
+    )
+    .at(isStart ? 0 : -1);
+  if (event === undefined || edge.atNs === Infinity)
+    return noFigure(`nothing was done at ${window.text}`, null);
+  const span = { fromNs: event.fromNs, toNs: event.toNs };
+  const converge = context.histories.has(`${id}.way`) ? flowConvergence : tableConvergence;
+  const { outcome, fullNs, resolutionNs } = converge(id, span, context);
+  if (fullNs === null) {
+    const watched = `the ${textOfNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end`;
+    if (outcome === 'unknown') return noFigure(`${id} was not known for all of ${watched}`, span);
+    const what =
+      outcome === 'unaffected' ? 'saw no change' : 'did not converge and stay so for 5 s';
+    return noFigure(`${id} ${what} in ${watched}`, span);
+  }
+  const notes = clock === 'warp' ? [WARP_NOTE] : [];
+  return {
+    value: fullNs / 1e9,
+    unit: 's',
+    resolution: resolutionNs / 1e9,
+    n: 1,
+    window: span,
+    notes,
   };
 }
 

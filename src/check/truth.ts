@@ -41,6 +41,16 @@ export function stretchesOf(
   return stretches;
 }
 
+/** The same of one signal, in a span that was watched to its end. */
+export function stretchesOfSignal(
+  path: string,
+  histories: SignalHistories,
+  span: Span,
+): readonly Stretch[] {
+  const signal: Expression = { type: 'signal', path, offset: 0, length: 0 };
+  return stretchesOf(signal, histories, { ...span, endNs: span.toNs });
+}
+
 /** The value of an expression at one moment. */
 export function expressionAt(
   expression: Expression,

@@ -21,6 +21,7 @@ export function betterWay({
   text,
 }: Pick<ReportMeasure, 'better' | 'form' | 'text'>): BetterWay | undefined {
   if (better !== undefined) return better;
+  if (form === 'convergence') return 'lower';
   const parts = text.split(/ (?:and|or) /).map((part) => part.trim());
   if (form !== 'time' && form !== 'longest' && form !== 'count') {
     return parts.every((part) => HARM.test(part)) ? 'lower' : undefined;

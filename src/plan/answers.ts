@@ -70,7 +70,7 @@ function typeOf(
   form: PlannedMeasure['form'],
   text: string,
 ): KnownSignal['valueType'] {
-  if (form === 'time' || form === 'longest') return 'duration';
+  if (form === 'time' || form === 'longest' || form === 'convergence') return 'duration';
   if (form === 'count') return 'count';
   return checkExpression(parseExpression(text), context).type;
 }

@@ -6,6 +6,7 @@ import { expectForms, measureForms } from '../scenario/schema-check.ts';
 import type { ExpectData, MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import { conditionAt } from './conditions.ts';
+import { convergenceMeasure } from './convergence-measure.ts';
 import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedMeasure } from './plan.ts';
 import { isIn, lengthAt } from './plan-context.ts';
 import type { WatchedContext } from './plan-context.ts';
@@ -13,25 +14,31 @@ import type { NamedWindow, Windows } from './windows.ts';
 
 /** `measure:`, one figure a window. */
 export function measuresOf(context: WatchedContext, windows: Windows): readonly PlannedMeasure[] {
-  return Object.entries(context.scenario.data.measure ?? {}).flatMap(([name, measure]) => {
-    const path = ['measure', name];
-    const form = measureForms.find((key) => measure[key] !== undefined);
-    if (form === undefined || !isIn(context, [...path, 'only'], measure.only)) return [];
-    const text = measure[form] ?? '';
-    const expression = measured(context, [...path, form], form, text);
-    const position = context.scenario.document.positionOf(path, 'key');
-    const found = measureWindows(path, measure, windows);
-    if (expression === undefined) return [];
-    return found.map(({ window, step }) => ({
-      name: nameOf(name, step),
-      form,
-      text,
-      expression,
-      window,
-      ...(measure.better !== undefined && { better: measure.better }),
-      position,
-    }));
-  });
+  return Object.entries(context.scenario.data.measure ?? {}).flatMap(
+    ([name, measure]): PlannedMeasure[] => {
+      const path = ['measure', name];
+      const form = measureForms.find((key) => measure[key] !== undefined);
+      if (form === undefined || !isIn(context, [...path, 'only'], measure.only)) return [];
+      const text = measure[form] ?? '';
+      const position = context.scenario.document.positionOf(path, 'key');
+      const rest = { ...(measure.better !== undefined && { better: measure.better }), position };
+      if (form === 'convergence') {
+        const planned = convergenceMeasure(context, windows, path, measure);
+        return planned === undefined ? [] : [{ name, form, text, ...planned, ...rest }];
+      }
+      const expression = measured(context, [...path, form], form, text);
+      const found = measureWindows(path, measure, windows);
+      if (expression === undefined) return [];
+      return found.map(({ window, step }) => ({
+        name: nameOf(name, step),
+        form,
+        text,
+        expression,
+        window,
+        ...rest,
+      }));
+    },
+  );
 }
 
 function measureWindows(

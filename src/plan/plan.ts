@@ -169,7 +169,8 @@ export interface WindowEdge {
   readonly offsetNs: number;
 }
 
-export type MeasureForm = 'time' | 'count' | 'longest' | 'value' | 'p50' | 'p99' | 'min' | 'max';
+export type MeasureForm =
+  'time' | 'count' | 'longest' | 'value' | 'p50' | 'p99' | 'min' | 'max' | 'convergence';
 
 export interface PlannedMeasure {
   readonly name: string;

@@ -53,6 +53,18 @@ export class Windows {
     });
   }
 
+  /** `cut.start`, `cut.end`: the very moment at which a step acts */
+  stepEdge(path: YamlPath, text: string): WindowEdge | undefined {
+    const edge = this.moment(path, text);
+    if (edge === undefined) return undefined;
+    if (edge.offsetNs === 0 && this.#steps.some(({ id }) => id === edge.of)) return edge;
+    const id = this.#steps[0]?.id ?? 'cut';
+    this.#context.problems.add(path, `'${text}' is no edge of a step`, {
+      expected: `such as ${id}.start or ${id}.end`,
+    });
+    return undefined;
+  }
+
   #parse(text: string): readonly NamedWindow[] {
     const parsed = parseWindow(text);
     if (parsed.type === 'each-step') {

@@ -3,6 +3,11 @@ import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report
 
 /** Figures of a report as text, the same in every format. */
 
+/** ns to ms, exact to the ns */
+export function toMs(ns: number): number {
+  return Math.round(ns) / 1e6;
+}
+
 export function msText(ms: number): string {
   return textOfNs(ms * 1e6);
 }

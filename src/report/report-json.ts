@@ -10,6 +10,8 @@ import type { RunFile } from '../record/run-file.ts';
 import { answerOf } from './answer.ts';
 import { chainOf } from './chain/chain-of.ts';
 import { excerptAround } from './excerpt.ts';
+import { reportConvergence } from './convergence.ts';
+import { toMs } from './figures.ts';
 import type { FrameStory } from './frames.ts';
 import { reportLedger } from './ledgers.ts';
 import type { PageLine } from './html/page-data.ts';
@@ -46,6 +48,7 @@ export function reportOf(source: ReportSource): Report {
   const { run, events, result, digest, context } = source;
   const { verdict, dose, host, clean } = result;
   const answer = answerOf(run.plan, result);
+  const convergence = reportConvergence(run.plan, events, context);
   return {
     schema: REPORT_SCHEMA,
     run: runFacts(run, source.host, result),
@@ -76,6 +79,7 @@ export function reportOf(source: ReportSource): Report {
     faults: dose.faults.map((fault) => faultFacts(fault, run)),
     signals: describeSignals(context.histories, result.endNs),
     ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(reportLedger) }),
+    ...(convergence !== undefined && { convergence }),
     notes: [...unknownNotes(result), ...notesOf(run, events, context.times.skipped)],
     digest,
   };
@@ -259,9 +263,4 @@ function spanMs(span: Span | null): ReportSpan | null {
 
 function sureSpan({ fromNs, toNs }: Span): ReportSpan {
   return { fromMs: toMs(fromNs), toMs: toMs(toNs) };
-}
-
-/** ns to ms, exact to the ns */
-function toMs(ns: number): number {
-  return Math.round(ns) / 1e6;
 }

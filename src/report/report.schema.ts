@@ -3,6 +3,7 @@ import {
   REPORT_SCHEMA,
   type Report,
   type ReportCheck,
+  type ReportConvergence,
   type ReportDose,
   type ReportFault,
   type ReportLedger,
@@ -167,6 +168,59 @@ const signal: z.ZodType<ReportSignal> = z.strictObject({
 
 const records = z.int().min(0);
 
+const sinceEvent = z.number().nullable().describe('since the event');
+const phases = z.array(
+  z.strictObject({
+    stage: z.enum(['detected', 'flooded', 'computed', 'in-zebra', 'in-fib']),
+    node: z.string(),
+    what: z.string(),
+    afterMs: z.number().describe('since the event'),
+  }),
+);
+const converging = {
+  name: z.string(),
+  outcome: z.enum(['converged', 'restored', 'unaffected', 'unsettled', 'unknown']),
+  firstMs: sinceEvent,
+  fullMs: sinceEvent,
+  resolutionMs: z.number(),
+};
+const flow = z.strictObject({
+  ...converging,
+  loss: z.strictObject({ count: z.int(), totalMs: z.number(), longestMs: z.number() }).nullable(),
+  ways: z.strictObject({ before: z.string(), after: z.string() }).nullable(),
+  phases,
+});
+const tables = z.strictObject({
+  ...converging,
+  blackHolesMs: z.number().nullable(),
+  loopsMs: z.number().nullable(),
+  nodes: z.array(
+    z.strictObject({
+      node: z.string(),
+      changes: z.int(),
+      firstMs: sinceEvent,
+      lastMs: z.number(),
+      phases,
+    }),
+  ),
+});
+const cause = z.strictObject({ step: z.string(), kind: z.enum(['failing', 'healing', 'action']) });
+
+const convergence: z.ZodType<ReportConvergence> = z.strictObject({
+  events: z.array(
+    z.strictObject({ causes: z.array(cause), span, flows: z.array(flow), tables: z.array(tables) }),
+  ),
+  leftOut: z.int(),
+  timers: z.array(
+    z.strictObject({
+      protocol: z.string(),
+      name: z.string(),
+      valueMs: z.number(),
+      nodes: z.array(z.string()),
+    }),
+  ),
+});
+
 const ledger: z.ZodType<ReportLedger> = z.strictObject({
   name: z.string(),
   sentences: z.array(z.string()).describe('what was lost, for people'),
@@ -246,6 +300,7 @@ export const reportSchema: z.ZodType<Report> = z
     measures: z.array(measure),
     faults: z.array(fault),
     signals: z.array(signal),
+    convergence: convergence.optional().describe('where routes or the way of a flow were watched'),
     ledgers: z.array(ledger).optional().describe('of the probes of this kind, if there are any'),
     notes: z.array(z.string()).describe('what a reader of any figure must know'),
     digest: z.string().describe('SHA-256 of events.ndjson'),

@@ -35,6 +35,8 @@ export interface Report {
   signals: ReportSignal[];
   /** of the probes of this kind; absent where there are none */
   ledgers?: ReportLedger[] | undefined;
+  /** absent where neither routes nor the way of a flow were watched */
+  convergence?: ReportConvergence | undefined;
   /** what a reader of any figure must know */
   notes: string[];
   /** SHA-256 of events.ndjson */
@@ -211,6 +213,58 @@ export interface ReportStoreClient {
   lost: number;
   /** the longest time without an acknowledged write; open: it had not ended */
   outage: ReportSpan & { open: boolean };
+}
+
+/** Times of flows and tables are since their event. */
+export interface ReportConvergence {
+  events: ReportConvergenceEvent[];
+  /** events that are not among them */
+  leftOut: number;
+  timers: { protocol: string; name: string; valueMs: number; nodes: string[] }[];
+}
+
+export interface ReportConvergenceEvent {
+  causes: { step: string; kind: 'failing' | 'healing' | 'action' }[];
+  /** until the next one */
+  span: ReportSpan;
+  flows: ReportFlow[];
+  tables: ReportTables[];
+}
+
+interface Converging {
+  /** of the probe or the observer */
+  name: string;
+  outcome: 'converged' | 'restored' | 'unaffected' | 'unsettled' | 'unknown';
+  firstMs: number | null;
+  fullMs: number | null;
+  resolutionMs: number;
+}
+
+export interface ReportFlow extends Converging {
+  /** null: not known */
+  loss: { count: number; totalMs: number; longestMs: number } | null;
+  ways: { before: string; after: string } | null;
+  phases: ReportPhase[];
+}
+
+export interface ReportTables extends Converging {
+  blackHolesMs: number | null;
+  loopsMs: number | null;
+  /** the slowest first */
+  nodes: {
+    node: string;
+    changes: number;
+    firstMs: number | null;
+    lastMs: number;
+    phases: ReportPhase[];
+  }[];
+}
+
+export interface ReportPhase {
+  stage: 'detected' | 'flooded' | 'computed' | 'in-zebra' | 'in-fib';
+  node: string;
+  what: string;
+  afterMs: number;
 }
 
 export interface ReportSignal {

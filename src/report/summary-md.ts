@@ -10,6 +10,7 @@ import {
   resolutionText,
   whenText,
 } from './figures.ts';
+import { CONVERGENCE_HEAD, convergenceNotes, convergenceRows } from './convergence-words.ts';
 import { countedDoses, framesOf, gotText } from './counted-doses.ts';
 import { sentencesOf } from './ledger-words.ts';
 import { runGantt } from './gantt.ts';
@@ -83,6 +84,8 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
     ...report.checks.map((check) => ({ text: chainText(check), head: 3, end: 1 })),
     { text: excerpt(report), head: 3, end: 3 },
     ...measureTables(report).map((text) => ({ text, ...table })),
+    { text: markdownTable(CONVERGENCE_HEAD, convergenceRows(report)), ...table },
+    { text: bullets(report.convergence ? convergenceNotes(report.convergence) : []) },
     { text: doses(report), ...table },
     { text: bullets([...report.dose.problems, ...report.host.problems, ...report.clean.left]) },
     { text: bullets(report.notes) },

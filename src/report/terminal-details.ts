@@ -24,6 +24,7 @@ import {
 import { problemLines } from './problem-lines.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
 import { columns } from './columns.ts';
+import { CONVERGENCE_HEAD, convergenceNotes, convergenceRows } from './convergence-words.ts';
 import { countedDoses, framesOf, gotText } from './counted-doses.ts';
 import { measureGrid } from './measure-grid.ts';
 import { sentencesOf } from './ledger-words.ts';
@@ -41,6 +42,7 @@ export function terminalDetails(written: Report, options: TerminalOptions): stri
     allCheckLines(report.checks, paint),
     excerptLines(report, paint),
     section('Measures', measureLines(report), paint),
+    section('Convergence', convergenceLines(report), paint),
     section('Dose', doseLines(report), paint),
     [
       ...problemLines(report, paint),
@@ -147,6 +149,21 @@ function figureText(measure: ReportMeasure | undefined): string {
   if (measure === undefined) return '';
   const figure = `${measureText(measure)} ${resolutionText(measure)}`.trimEnd();
   return `${figure}, n ${String(measure.n)}`;
+}
+
+/** Phases are too long for a column: they stand below their row. */
+function convergenceLines(report: Report): string[] {
+  if (report.convergence === undefined) return [];
+  const rows = convergenceRows(report);
+  const table = columns(
+    [CONVERGENCE_HEAD, ...rows].map((row) => row.slice(0, -1)),
+    ['left'],
+  );
+  const lines = table.flatMap((line, i) => {
+    const phases = rows[i - 1]?.at(-1) ?? '';
+    return phases === '' ? [line] : [line, `    ${phases}`];
+  });
+  return [...lines, ...convergenceNotes(report.convergence)].map((line) => `  ${printable(line)}`);
 }
 
 function doseLines(report: Report): string[] {

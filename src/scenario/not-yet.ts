@@ -17,7 +17,8 @@ export function refuseNotYet(scenario: Scenario): void {
     refuseInStep(refuse, ['timeline', index], step);
   }
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
-    if (measure.of !== undefined) refuse(['measure', name, 'of'], "a measure 'of' an event");
+    if (measure.of !== undefined && measure.convergence === undefined)
+      refuse(['measure', name, 'of'], "a measure 'of' an event");
     if (isVariant(measure.only)) refuse(['measure', name, 'only'], "'only' of a variant");
   }
   for (const [index, expect] of (data.expect ?? []).entries()) {

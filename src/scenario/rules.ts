@@ -119,7 +119,12 @@ export function refuseSecond(problems: Problems, path: YamlPath, given: readonly
 
 function measureRules(problems: Problems, path: YamlPath, measure: MeasureData): void {
   exactlyOne(problems, path, measure, measureForms, 'what is measured');
-  if (measure.value === undefined) {
+  if (measure.convergence !== undefined) {
+    none(problems, path, measure, ['at', 'during'], "'convergence' has 'of'");
+    if (measure.of === undefined) {
+      problems.add(path, "'convergence' needs the edge of a step", { expected: 'of: cut.start' });
+    }
+  } else if (measure.value === undefined) {
     none(
       problems,
       path,

@@ -10,6 +10,7 @@ export const measureForms = [
   'p99',
   'min',
   'max',
+  'convergence',
 ] as const;
 export const expectForms = ['always', 'back', 'eventually', 'never', 'that'] as const;
 
@@ -26,6 +27,7 @@ export interface MeasureData {
   readonly p99?: string | undefined;
   readonly min?: string | undefined;
   readonly max?: string | undefined;
+  readonly convergence?: string | undefined;
   readonly during?: string | undefined;
   readonly at?: string | undefined;
   readonly of?: string | undefined;
@@ -67,9 +69,13 @@ export const measureSchema: z.ZodType<MeasureData> = z
     p99: figure.optional().describe('the 99th percentile over time'),
     min: figure.optional(),
     max: figure.optional(),
+    convergence: z
+      .string()
+      .optional()
+      .describe('how long a probe of kind path, or an observer of kind routes, took to converge'),
     during: windowText.optional().describe('default: run'),
     at: moment.optional(),
-    of: moment.optional(),
+    of: moment.optional().describe('of convergence: the edge of a step'),
     better: z
       .enum(betterWays)
       .optional()
@@ -77,7 +83,7 @@ export const measureSchema: z.ZodType<MeasureData> = z
     about: z.string().optional(),
     only: only.optional(),
   })
-  .describe('exactly one of time, count, longest, value, p50, p99, min, max');
+  .describe('exactly one of time, count, longest, value, p50, p99, min, max, convergence');
 
 export const expectSchema: z.ZodType<ExpectData> = z
   .strictObject({

@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import { followAddress } from './address.ts';
 import { Checks } from './checks.tsx';
+import { Convergence } from './convergence.tsx';
 import { Dose } from './dose.tsx';
 import { Facts } from './facts.tsx';
 import { Hero } from './hero.tsx';
@@ -19,6 +20,7 @@ function Page() {
       <Hero />
       <main>
         <Checks />
+        <Convergence />
         <div class="moment">
           <Network />
           <Timeline />

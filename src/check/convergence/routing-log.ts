@@ -1,0 +1,83 @@
+import { firstWhere } from '../../first-where.ts';
+import { groupBy } from '../../group-by.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { RunEvent } from '../../record/events.ts';
+import type { RoutingStage } from '../../record/routing-events.ts';
+import type { Span } from '../truth.ts';
+import { convergenceEvents, type ConvergenceEvent } from './convergence-events.ts';
+
+type Of<T extends RunEvent['type']> = Extract<RunEvent, { readonly type: T }>;
+export type RouteChange = Of<'routes-changed'>;
+
+/** The end of a phase of a convergence. */
+export interface Milestone {
+  readonly stage: RoutingStage | 'in-fib';
+  readonly node: string;
+  readonly what: string;
+  /** since the event */
+  readonly afterNs: number;
+}
+
+const STAGES_BACKWARDS: readonly RoutingStage[] = ['in-zebra', 'computed', 'flooded', 'detected'];
+
+/** What a log says of routing, sorted for questions about a stretch of time. */
+export class RoutingLog {
+  readonly events: readonly ConvergenceEvent[];
+  /** by probe */
+  readonly addresses: ReadonlyMap<string, string>;
+  readonly disorders: ReadonlyMap<string, readonly Of<'flow-disordered'>[]>;
+  readonly #changes: readonly RouteChange[];
+  readonly #steps: ReadonlyMap<string, readonly Of<'routing-step'>[]>;
+  readonly #ends: ReadonlyMap<string, readonly string[]>;
+
+  constructor({ steps, topology }: Plan, events: readonly RunEvent[], endNs: number) {
+    const all = <T extends RunEvent['type']>(type: T): Of<T>[] =>
+      events.filter((event): event is Of<T> => event.type === type);
+    const actions = new Set(steps.filter(({ act }) => act !== undefined).map(({ id }) => id));
+    this.events = convergenceEvents(events, actions, endNs);
+    this.addresses = new Map(all('flow-started').map(({ probe, address }) => [probe, address]));
+    this.disorders = groupBy(all('flow-disordered'), ({ probe }) => probe);
+    this.#changes = all('routes-changed');
+    this.#steps = groupBy(
+      all('routing-step').sort((a, b) => a.since - b.since),
+      ({ stage, node }) => keyOf(stage, node),
+    );
+    this.#ends = new Map(topology.links.map(({ id, a, b }) => [id, [a.node, b.node]]));
+  }
+
+  changesIn({ fromNs, toNs }: Span): readonly RouteChange[] {
+    const indexAt = (ns: number): number => firstWhere(this.#changes, ({ t }) => t >= ns);
+    return this.#changes.slice(indexAt(fromNs), indexAt(toNs));
+  }
+
+  /** Of the signal `way` of a probe. */
+  nodesOn(way: string): ReadonlySet<string> {
+    return new Set(way.split(' > ').flatMap((link) => this.#ends.get(link) ?? []));
+  }
+
+  /** Backwards from a change of routes: of each stage the last step before the next one. A stage without one is left out. */
+  milestones({ node, t }: RouteChange, what: string, eventNs: number): readonly Milestone[] {
+    const found: Milestone[] = [{ stage: 'in-fib', node, what, afterNs: t - eventNs }];
+    let beforeNs = t;
+    for (const stage of STAGES_BACKWARDS) {
+      const steps = this.#steps.get(keyOf(stage, node)) ?? [];
+      const step = steps[firstWhere(steps, ({ since }) => since > beforeNs) - 1];
+      if (step === undefined || step.since < eventNs) continue;
+      found.unshift({ stage, node: step.node, what: step.what, afterNs: step.since - eventNs });
+      beforeNs = step.since;
+    }
+    return found;
+  }
+}
+
+/** Any router may be the one that notices; the other stages are those of the router whose table changes. */
+function keyOf(stage: RoutingStage, node: string): string {
+  return stage === 'detected' ? stage : `${stage} ${node}`;
+}
+
+/** '10.0.2.0/24 and 3 more via 10.0.12.2 eth1', of the last of these */
+export function routesText(routes: RouteChange['routes']): string {
+  const { via = null, prefixes = [] } = routes.at(-1) ?? {};
+  const more = prefixes.length > 1 ? ` and ${prefixes.length - 1} more` : '';
+  return `${prefixes[0] ?? ''}${more} ${via === null ? 'removed' : `via ${via}`}`;
+}

@@ -1,0 +1,75 @@
+import { groupBy } from '../../group-by.ts';
+import type { CheckContext } from '../check-context.ts';
+import { valueAt } from '../signal-history.ts';
+import { spansWhere, stretchesOfSignal, totalNs, type Span } from '../truth.ts';
+import { SUSTAINED_NS } from './convergence-events.ts';
+import type { ConvergenceOutcome } from './flow-convergence.ts';
+import { routesText, type Milestone, type RouteChange } from './routing-log.ts';
+
+/** What one event did to the forwarding tables of all nodes. Times are since the event. */
+export interface TableConvergence {
+  readonly outcome: ConvergenceOutcome;
+  readonly firstNs: number | null;
+  readonly fullNs: number | null;
+  readonly resolutionNs: number;
+  /** for how long there were more of them than at ready; null: not known */
+  readonly blackHolesNs: number | null;
+  readonly loopsNs: number | null;
+  /** those whose table changed, the slowest first */
+  readonly nodes: readonly NodeConvergence[];
+}
+
+export interface NodeConvergence {
+  readonly node: string;
+  readonly changes: number;
+  /** its first new route; null: it only lost some */
+  readonly firstNs: number | null;
+  readonly lastNs: number;
+  /** of its last change */
+  readonly milestones: readonly Milestone[];
+}
+
+export function tableConvergence(
+  observer: string,
+  event: Span,
+  { histories, routing }: CheckContext,
+): TableConvergence {
+  const changes = routing()
+    .changesIn(event)
+    .filter((change) => change.observer === observer);
+  const firstOf = (own: readonly RouteChange[]): number | null => {
+    const first = own.find(({ routes }) => routes.some(({ via }) => via !== null));
+    return first === undefined ? null : first.t - event.fromNs;
+  };
+  const nodes = [...groupBy(changes, ({ node }) => node)].map(([node, own]): NodeConvergence => {
+    const last = own.at(-1)!;
+    return {
+      ...{ node, firstNs: firstOf(own), lastNs: last.t - event.fromNs },
+      changes: own
+        .flatMap(({ routes }) => routes)
+        .reduce((n, { prefixes }) => n + prefixes.length, 0),
+      milestones: routing().milestones(last, routesText(last.routes), event.fromNs),
+    };
+  });
+  nodes.sort((a, b) => b.lastNs - a.lastNs);
+
+  const worseThanAtReady = (name: string): readonly Span[] | null => {
+    const usual = valueAt(histories.get(`${observer}.${name}`), 0);
+    const stretches = stretchesOfSignal(`${observer}.${name}`, histories, event);
+    if (stretches.some(({ value }) => value === null)) return null;
+    return spansWhere(stretches, (value) => Number(value) > Number(usual));
+  };
+  const [holes, loops] = [worseThanAtReady('black-holes'), worseThanAtReady('loops')];
+  const endsNs = [changes.at(-1)?.t, holes?.at(-1)?.toNs, loops?.at(-1)?.toNs];
+  const quietNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
+  let outcome: ConvergenceOutcome = changes.length > 0 ? 'converged' : 'unaffected';
+  if (holes === null || loops === null) outcome = 'unknown';
+  else if (event.toNs - quietNs < SUSTAINED_NS) outcome = 'unsettled';
+  return {
+    ...{ outcome, nodes, firstNs: firstOf(changes) },
+    fullNs: outcome === 'converged' ? quietNs - event.fromNs : null,
+    resolutionNs: histories.get(`${observer}.changes`)?.declared?.resolutionNs ?? 0,
+    blackHolesNs: holes && totalNs(holes),
+    loopsNs: loops && totalNs(loops),
+  };
+}

@@ -1,0 +1,114 @@
+import { countText, listText } from '../check/words.ts';
+import { groupBy } from '../group-by.ts';
+import { msText } from './figures.ts';
+import type {
+  Report,
+  ReportConvergence,
+  ReportConvergenceEvent,
+  ReportFlow,
+  ReportPhase,
+  ReportTables,
+} from './report.ts';
+
+/** Convergence as text, the same in every format. */
+
+export const STAGE_WORDS: Readonly<Record<ReportPhase['stage'] | 'packet', string>> = {
+  detected: 'detected',
+  flooded: 'flooded',
+  computed: 'computed',
+  'in-zebra': 'in zebra',
+  'in-fib': 'in the forwarding table',
+  packet: 'good packets',
+};
+
+/** 'cut begins at 5 s' */
+export function eventText({ causes, span }: ReportConvergenceEvent): string {
+  const verbs = { failing: 'begins', healing: 'heals', action: 'is done' };
+  return `${listText(causes.map(({ step, kind }) => `${step} ${verbs[kind]}`))} at ${msText(span.fromMs)}`;
+}
+
+export function lossText({ loss }: ReportFlow): string {
+  if (loss === null) return 'not known';
+  if (loss.count <= 1) return loss.count === 0 ? 'none' : msText(loss.totalMs);
+  return `${msText(loss.totalMs)} in ${loss.count} parts, longest ${msText(loss.longestMs)}`;
+}
+
+export function harmText({ blackHolesMs, loopsMs }: ReportTables): string {
+  if (blackHolesMs === null || loopsMs === null) return 'not known';
+  const parts = [
+    ...(blackHolesMs > 0 ? [`black holes ${msText(blackHolesMs)}`] : []),
+    ...(loopsMs > 0 ? [`loops ${msText(loopsMs)}`] : []),
+  ];
+  return parts.join(', ') || 'no black hole or loop';
+}
+
+export function firstText({ firstMs }: { readonly firstMs: number | null }): string {
+  return firstMs === null ? '-' : msText(firstMs);
+}
+
+export function fullText({ outcome, fullMs, resolutionMs }: ReportFlow | ReportTables): string {
+  return {
+    converged: `${msText(fullMs ?? 0)} ± ${msText(resolutionMs)}`,
+    restored: `at least ${msText(fullMs ?? 0)}`,
+    unaffected: 'no change seen',
+    unsettled: 'not converged',
+    unknown: 'not known',
+  }[outcome];
+}
+
+/** The milestones up to the end of a convergence, each with how long it took since the one before. */
+export function phaseLengths(
+  phases: readonly ReportPhase[],
+  endMs: number,
+): readonly { readonly stage: keyof typeof STAGE_WORDS; readonly lengthMs: number }[] {
+  const lengths = phases.map(({ stage, afterMs }, i) => {
+    return { stage, lengthMs: afterMs - (phases[i - 1]?.afterMs ?? 0) };
+  });
+  const restMs = endMs - (phases.at(-1)?.afterMs ?? 0);
+  return restMs > 0 ? [...lengths, { stage: 'packet', lengthMs: restMs }] : lengths;
+}
+
+/** 'detected 3.5 s, flooded +1 ms, ...' */
+export function phasesText(phases: readonly ReportPhase[], endMs: number | null): string {
+  if (phases.length === 0) return '';
+  return phaseLengths(phases, endMs ?? 0)
+    .map(({ stage, lengthMs }, i) => `${STAGE_WORDS[stage]} ${i > 0 ? '+' : ''}${msText(lengthMs)}`)
+    .join(', ');
+}
+
+/** The timers, a line for each protocol, and what is left out. */
+export function convergenceNotes({ timers, leftOut }: ReportConvergence): readonly string[] {
+  const lines = [...groupBy(timers, ({ protocol }) => protocol)].map(([protocol, own]) => {
+    const all = new Set(own.flatMap(({ nodes }) => nodes)).size;
+    const texts = own.map(({ name, valueMs, nodes }) => {
+      const who = nodes.length > 3 ? countText(nodes.length, 'node') : listText(nodes);
+      return `${name} ${msText(valueMs)}${nodes.length < all ? ` (${who})` : ''}`;
+    });
+    return `Timers of ${protocol}: ${texts.join(', ')}`;
+  });
+  const rest = `Left out: ${countText(leftOut, 'event')} with less time until the next`;
+  return leftOut === 0 ? lines : [...lines, rest];
+}
+
+export const CONVERGENCE_HEAD: readonly string[] = [
+  ...['event', 'of', 'loss of connectivity'],
+  ...['first route', 'full convergence', 'phases'],
+];
+
+/** A row for each event and flow or observer of routes. */
+export function convergenceRows({ convergence }: Report): readonly (readonly string[])[] {
+  return (convergence?.events ?? []).flatMap((event) => {
+    const row = (
+      of: ReportFlow | ReportTables,
+      loss: string,
+      phases: readonly ReportPhase[],
+    ): string[] => [
+      ...[eventText(event), of.name, loss],
+      ...[firstText(of), fullText(of), phasesText(phases, 'loss' in of ? of.fullMs : null)],
+    ];
+    return [
+      ...event.flows.map((flow) => row(flow, lossText(flow), flow.phases)),
+      ...event.tables.map((all) => row(all, harmText(all), all.nodes[0]?.phases ?? [])),
+    ];
+  });
+}

@@ -1,0 +1,96 @@
+import type { CheckContext } from '../check/check-context.ts';
+import { flowConvergence } from '../check/convergence/flow-convergence.ts';
+import type { Milestone } from '../check/convergence/routing-log.ts';
+import { tableConvergence } from '../check/convergence/table-convergence.ts';
+import { longestNs, totalNs, type Span } from '../check/truth.ts';
+import { groupBy } from '../group-by.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { RunEvent } from '../record/events.ts';
+import { toMs } from './figures.ts';
+import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from './report.ts';
+
+/** A flap has thousands of edges, and after few of them anything has the time to converge. */
+const MOST_EVENTS = 100;
+
+/** undefined: the run has watched neither routes nor the way of a flow, or nothing happened in it */
+export function reportConvergence(
+  plan: Plan,
+  events: readonly RunEvent[],
+  context: CheckContext,
+): ReportConvergence | undefined {
+  const { histories, routing } = context;
+  const flows = plan.probes.map(({ id }) => id).filter((id) => histories.has(`${id}.answered`));
+  const observers = plan.observers
+    .map(({ id }) => id)
+    .filter((id) => histories.has(`${id}.black-holes`));
+  if (observers.length === 0 && !flows.some((id) => histories.has(`${id}.way`))) return undefined;
+  const all = routing().events;
+  if (all.length === 0) return undefined;
+  const longest = all
+    .toSorted((a, b) => b.toNs - b.fromNs - (a.toNs - a.fromNs))
+    .slice(0, MOST_EVENTS)
+    .sort((a, b) => a.fromNs - b.fromNs);
+  return {
+    events: longest.map((event) => ({
+      causes: [...event.causes],
+      span: { fromMs: toMs(event.fromNs), toMs: toMs(event.toNs) },
+      flows: flows.map((id) => flowFacts(id, event, context)),
+      tables: observers.map((id) => tableFacts(id, event, context)),
+    })),
+    leftOut: all.length - longest.length,
+    timers: timersOf(events),
+  };
+}
+
+function flowFacts(name: string, event: Span, context: CheckContext): ReportFlow {
+  const flow = flowConvergence(name, event, context);
+  const { outcome, losses, ways } = flow;
+  return {
+    ...{ name, outcome, ways, resolutionMs: toMs(flow.resolutionNs) },
+    loss: losses && {
+      count: losses.length,
+      totalMs: toMs(totalNs(losses)),
+      longestMs: toMs(longestNs(losses)),
+    },
+    firstMs: msOrNull(flow.firstNs),
+    fullMs: msOrNull(flow.fullNs),
+    phases: flow.milestones.map(phaseOf),
+  };
+}
+
+function tableFacts(name: string, event: Span, context: CheckContext): ReportTables {
+  const tables = tableConvergence(name, event, context);
+  return {
+    ...{ name, outcome: tables.outcome, resolutionMs: toMs(tables.resolutionNs) },
+    firstMs: msOrNull(tables.firstNs),
+    fullMs: msOrNull(tables.fullNs),
+    blackHolesMs: msOrNull(tables.blackHolesNs),
+    loopsMs: msOrNull(tables.loopsNs),
+    nodes: tables.nodes.map(({ node, changes, firstNs, lastNs, milestones }) => ({
+      ...{ node, changes, firstMs: msOrNull(firstNs), lastMs: toMs(lastNs) },
+      phases: milestones.map(phaseOf),
+    })),
+  };
+}
+
+/** Each value that was in force at ready or later, once, with who had it. */
+function timersOf(events: readonly RunEvent[]): ReportConvergence['timers'] {
+  const told = events.filter((event) => event.type === 'routing-timers');
+  const inForce = [...groupBy(told, ({ node, protocol }) => `${node} ${protocol}`).values()]
+    .flatMap((own) => own.filter((_, i) => (own[i + 1]?.t ?? Infinity) > 0))
+    .flatMap(({ node, protocol, timers }) => timers.map((timer) => ({ node, protocol, ...timer })));
+  const equal = groupBy(inForce, ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`);
+  return [...equal.values()].map((same) => {
+    const { protocol, name, valueNs } = same[0]!;
+    const nodes = [...new Set(same.map(({ node }) => node))];
+    return { protocol, name, valueMs: toMs(valueNs), nodes };
+  });
+}
+
+function phaseOf({ afterNs, ...rest }: Milestone): ReportPhase {
+  return { ...rest, afterMs: toMs(afterNs) };
+}
+
+function msOrNull(ns: number | null): number | null {
+  return ns === null ? null : toMs(ns);
+}

@@ -1,0 +1,186 @@
+import { useSignal } from '@preact/signals';
+import { countText } from '../../../check/words.ts';
+import {
+  convergenceNotes,
+  eventText,
+  firstText,
+  fullText,
+  harmText,
+  lossText,
+  phaseLengths,
+  phasesText,
+  STAGE_WORDS,
+} from '../../convergence-words.ts';
+import { msText } from '../../figures.ts';
+import type {
+  ReportConvergenceEvent,
+  ReportFlow,
+  ReportPhase,
+  ReportTables,
+} from '../../report.ts';
+import { data } from './state.ts';
+import { glued } from './words.ts';
+
+/** What is drawn before somebody asks for more. */
+const FIRST_EVENTS = 4;
+const FIRST_NODES = 4;
+
+/** For each edge of a fault: how long flows and tables took, and where the time went. */
+export function Convergence() {
+  const isWhole = useSignal(false);
+  const { convergence } = data.report;
+  if (convergence === undefined) return null;
+  const { events } = convergence;
+  const shown = isWhole.value ? events : events.slice(0, FIRST_EVENTS);
+  return (
+    <section aria-labelledby="convergence" class="convergence">
+      <h2 id="convergence">Convergence</h2>
+      <p class="lead">
+        Time until{' '}
+        {Object.entries(STAGE_WORDS).map(([stage, words]) => (
+          <span key={stage} class="phase-key">
+            <i class={`phase-${stage}`} /> {words}
+          </span>
+        ))}
+      </p>
+      {shown.map((event) => (
+        <EventTable key={event.span.fromMs} {...event} />
+      ))}
+      {shown.length < events.length && (
+        <button type="button" onClick={() => (isWhole.value = true)}>
+          Show all {events.length} events
+        </button>
+      )}
+      {convergenceNotes(convergence).map((note) => (
+        <p key={note} class="hint">
+          {glued(note)}
+        </p>
+      ))}
+    </section>
+  );
+}
+
+function EventTable(event: ReportConvergenceEvent) {
+  const { flows, tables } = event;
+  const scaleMs = Math.max(
+    ...flows.map(({ fullMs }) => fullMs ?? 0),
+    ...tables.map(({ nodes }) => nodes[0]?.lastMs ?? 0),
+  );
+  return (
+    <div class="scroll" tabIndex={0} role="group" aria-label={eventText(event)}>
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">{eventText(event)}</th>
+            {['Loss of connectivity', 'First route', 'Full convergence', 'Phases'].map((title) => (
+              <th scope="col" key={title}>
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {flows.map((flow) => (
+            <FlowRow key={flow.name} flow={flow} scaleMs={scaleMs} />
+          ))}
+          {tables.map((all) => (
+            <TableRows key={all.name} tables={all} scaleMs={scaleMs} />
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function FlowRow({ flow, scaleMs }: { flow: ReportFlow; scaleMs: number }) {
+  const { name, loss, ways, phases, fullMs } = flow;
+  return (
+    <tr>
+      <th scope="row">{name}</th>
+      <td class={loss !== null && loss.count > 0 ? 'lost' : 'dim'}>{glued(lossText(flow))}</td>
+      <td>{firstText(flow)}</td>
+      <td class="value">{fullText(flow)}</td>
+      <td>
+        {fullMs !== null && <Phases phases={phases} endMs={fullMs} scaleMs={scaleMs} />}
+        {ways !== null && ways.before !== ways.after && (
+          <span class="fault-kind">
+            from <code>{ways.before}</code> to <code>{ways.after}</code>
+          </span>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+function TableRows({ tables, scaleMs }: { tables: ReportTables; scaleMs: number }) {
+  const isWhole = useSignal(false);
+  const { name, nodes } = tables;
+  const shown = isWhole.value ? nodes : nodes.slice(0, FIRST_NODES);
+  return (
+    <>
+      <tr>
+        <th scope="row">{name}</th>
+        <td>{glued(harmText(tables))}</td>
+        <td>{firstText(tables)}</td>
+        <td class="value">{fullText(tables)}</td>
+        <td class="dim">
+          {countText(nodes.length, 'forwarding table')} changed{' '}
+          {shown.length < nodes.length && (
+            <button type="button" onClick={() => (isWhole.value = true)}>
+              Show all, the slowest first
+            </button>
+          )}
+        </td>
+      </tr>
+      {shown.map((each) => (
+        <tr key={each.node} class="of-node">
+          <th scope="row">
+            {each.node} <span class="dim">{countText(each.changes, 'change')}</span>
+          </th>
+          <td />
+          <td>{firstText(each)}</td>
+          <td>{tables.outcome === 'converged' ? msText(each.lastMs) : '-'}</td>
+          <td>
+            <Phases phases={each.phases} endMs={each.lastMs} scaleMs={scaleMs} />
+          </td>
+        </tr>
+      ))}
+    </>
+  );
+}
+
+interface PhasesProps {
+  readonly phases: readonly ReportPhase[];
+  readonly endMs: number;
+  /** the longest of the event, which fills the column */
+  readonly scaleMs: number;
+}
+
+function Phases({ phases, endMs, scaleMs }: PhasesProps) {
+  return (
+    <>
+      <div class="phase-bar" aria-hidden="true">
+        {phaseLengths(phases, endMs).map(({ stage, lengthMs }) => (
+          <i
+            key={stage}
+            class={`phase-${stage}`}
+            style={{ width: `${(100 * lengthMs) / scaleMs}%` }}
+            title={`${STAGE_WORDS[stage]}: ${msText(lengthMs)}`}
+          />
+        ))}
+      </div>
+      {phases.length > 0 && (
+        <details class="fault-kind">
+          <summary>{glued(phasesText(phases, endMs))}</summary>
+          <ol>
+            {phases.map(({ stage, node, what, afterMs }) => (
+              <li key={stage}>
+                {afterMs.toFixed(3)} ms, {node}: {what}
+              </li>
+            ))}
+          </ol>
+        </details>
+      )}
+    </>
+  );
+}
