@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { checkContext, evaluateRun } from '../../../src/check/evaluate-run.ts';
+import { PacketOrder } from '../../../src/probe/packets/packet-order.ts';
+import { convergenceNotes, convergenceRows } from '../../../src/report/convergence-words.ts';
+import { reportConvergence } from '../../../src/report/convergence.ts';
+import { convergingRun, route, step } from './converging-run.ts';
+import { calmHost, S } from './make-run.ts';
+
+function judged(spec) {
+  const { run, events } = convergingRun(spec);
+  const convergence = reportConvergence(run.plan, events, checkContext(run, events));
+  // the flow at the start and at the end of the cut, then the tables
+  const figures = evaluateRun(run, events, calmHost).measures.map(({ value }) => value);
+  const [{ flows: [flow], tables: [tables] }] = convergence.events; // prettier-ignore
+  return { convergence, figures, flow, tables };
+}
+
+// prettier-ignore
+describe('convergence', () => {
+  it('has loss and convergence time apart, and failing apart from healing', () => {
+    const { convergence, figures } = judged();
+    assert.deepEqual(figures, [4, 2, 3.75, 1.5]);
+    assert.deepEqual(convergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
+      ['cut begins at 10 s', 'users', '4 s', '4 s', '4 s ± 10 ms', 'detected 3 s, computed +250 ms, in the forwarding table +500 ms, good packets +250 ms'],
+      ['cut heals at 30 s', 'users', 'none', '2 s', '2 s ± 10 ms', 'in the forwarding table 1.5 s, good packets +500 ms'],
+    ]);
+  });
+
+  it('is full after the last loss, however long the first good packets lasted', () => {
+    const { flow } = judged({ signals: { 'users.answered': [[-1, true], [10, false], [14, true], [21, false], [22, true]] } });
+    assert.deepEqual([flow.firstMs, flow.fullMs], [4000, 12_000]);
+    assert.deepEqual(flow.loss, { count: 2, totalMs: 5000, longestMs: 4000 });
+  });
+
+  it('counts packets that came twice or out of order as impaired, not as lost', () => {
+    const batch = { receivedSequence: [0, 2, 1, 3, 3, 4], receivedNs: [14, 15, 16, 17, 18, 19].map((s) => s * S) };
+    const disorder = new PacketOrder().add(batch);
+    assert.deepEqual(disorder, { count: 2, from: 16 * S, to: 18 * S });
+    const { flow } = judged({ more: [{ t: 19 * S, type: 'flow-disordered', probe: 'users', ...disorder }] });
+    assert.deepEqual([flow.fullMs, flow.loss.totalMs], [8000, 4000]);
+  });
+
+  it('has no figure without five good seconds before the next event or the end', () => {
+    assert.deepEqual(judged({ steps: { cut: [10, 30], other: [18, 20] } }).figures, [null, 2, null, 1.5]);
+    assert.deepEqual(judged({ endS: 36 }).figures, [4, null, 3.75, null]);
+    assert.equal(judged({ reason: 'interrupted' }).figures[1], null);
+  });
+
+  it('does not take the end of a fault for a convergence', () => {
+    const { flow, tables } = judged({ signals: {
+      'users.answered': [[-1, true], [10, false], [30, true]], 'users.way': [[-1, 'core']],
+      'fib.black-holes': [[-1, 0], [10, 1], [30, 0]],
+    } });
+    assert.deepEqual([flow.outcome, flow.firstMs, flow.fullMs, tables.outcome], ['unsettled', null, null, 'unsettled']);
+  });
+
+  it('does not say 0 s of a flow that has not come back yet', () => {
+    assert.equal(judged({ signals: { 'users.way': [[-1, 'core'], [14, 'spare']] } }).figures[1], null);
+  });
+
+  it('has no figure where records were lost', () => {
+    const gap = (source) => ({ more: [{ t: 21 * S, type: 'gap', source, lost: 1, since: 20 * S }] });
+    assert.deepEqual(judged(gap('netlink')).figures, [4, 2, null, 1.5]);
+    assert.equal(judged(gap('users')).flow.loss, null);
+    assert.equal(judged({ signals: { 'users.way': [[-1, 'core'], [14, null], [15, 'spare']] } }).flow.outcome, 'unknown');
+  });
+
+  it('gives packets on their way to the event that they meet', () => {
+    const { figures, convergence } = judged({ signals: {
+      'users.delay-max': [[-1, 0.25 * S]],
+      'users.answered': [[-1, true], [10, false], [14, true], [29.75, false], [30, true]],
+    } });
+    assert.deepEqual([figures[0], convergence.events[1].flows[0].loss.totalMs], [4, 250]);
+  });
+
+  it('takes phases from routes for the flow on its way, and from no step before the event', () => {
+    const more = [route(13.8, 'fw-a'), route(13.9, 'r2', '10.0.3.0/24'), step(13.5, 'r2', 'in-zebra'), step(9, 'r1', 'flooded')];
+    const { flow, tables } = judged({ more });
+    assert.deepEqual(flow.phases, judged().flow.phases);
+    assert.deepEqual(tables.nodes.map(({ node }) => node), ['r2', 'fw-a', 'r1']);
+  });
+
+  it('gives a lower bound for a flow whose way is not seen', () => {
+    assert.equal(convergenceRows(judged({ signals: { 'users.way': undefined } }))[0][4], 'at least 4 s');
+  });
+
+  it('names the timers in force, and who has another', () => {
+    const dead = (atS, node, s) => ({ t: atS * S, type: 'routing-timers', node, protocol: 'ospf', timers: [{ name: 'dead', valueNs: s * S }] });
+    const { convergence } = judged({ more: [dead(-1, 'r1', 40), dead(-0.5, 'r1', 4), dead(-1, 'r2', 8)] });
+    assert.deepEqual(convergenceNotes(convergence), ['Timers of ospf: dead 4 s (r1), dead 8 s (r2)']);
+  });
+
+  it('keeps the longest events of a flap, and counts the rest', () => {
+    const steps = Object.fromEntries(Array.from({ length: 70 }, (_, i) => [`s${i}`, [i / 4, i / 4 + 0.125]]));
+    const { events, leftOut } = judged({ steps }).convergence;
+    assert.deepEqual([events.length, leftOut, events.at(-1).causes], [100, 40, [{ step: 's69', kind: 'healing' }]]);
+  });
+});

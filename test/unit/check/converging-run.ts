@@ -1,0 +1,54 @@
+import { lab } from '../observe/two-site-lab.ts';
+import { edge, makeRun, measureOf, S } from './make-run.ts';
+
+export const route = (atS, node, prefix = '10.0.2.0/24', via = '10.0.0.1 eth1') => ({
+  ...{ t: atS * S, type: 'routes-changed', observer: 'fib', node },
+  routes: [{ via, prefixes: [prefix] }],
+});
+
+export const step = (atS, node, stage, what = stage) => ({
+  ...{ t: atS * S, type: 'routing-step', since: atS * S },
+  ...{ node, protocol: 'ospf', stage, what },
+});
+
+/** A cut from 10 s to 30 s: the flow `users` takes the spare link at 14 s, and is back at 32 s. */
+export function convergingRun({ signals = {}, more = [], ...rest } = {}) {
+  const measures = ['users', 'fib'].flatMap((id) =>
+    ['start', 'end'].map((side) => {
+      const at = edge('cut', side);
+      return {
+        ...measureOf('convergence', id, { text: `cut.${side}`, from: at, to: at }),
+        name: `${id}-${side}`,
+      };
+    }),
+  );
+  const all = {
+    'users.answered': [[-1, true], [10, false], [14, true]],
+    'users.way': [[-1, 'core'], [14, 'spare'], [32, 'core']],
+    'fib.black-holes': [[-1, 0], [10, 1], [13.75, 0]],
+    'fib.loops': [[-1, 0]],
+    'fib.changes': [[-1, 0]],
+    ...signals,
+  }; // prettier-ignore
+  return makeRun({
+    ...{ steps: { cut: [10, 30] }, endS: 50, resolutionMs: 10, measures, ...rest },
+    signals: Object.fromEntries(Object.entries(all).filter(([, values]) => values !== undefined)),
+    plan: {
+      topology: lab,
+      observers: [{ id: 'fib', kind: 'routes', params: {} }],
+      probes: [
+        {
+          id: 'users',
+          kind: 'udp',
+          params: { from: 'r1', to: 'r2' },
+          ok: { lossBelow: 1, windowNs: 0 },
+        },
+      ],
+    },
+    more: [
+      { t: -S, type: 'flow-started', probe: 'users', address: '10.0.2.10' },
+      ...[step(13, 'r2', 'detected'), step(13.25, 'r1', 'computed'), route(13.75, 'r1')],
+      ...[route(31.5, 'r1'), ...more],
+    ],
+  });
+}
