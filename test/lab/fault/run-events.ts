@@ -31,7 +31,8 @@ export class RunEvents {
     try {
       if (typeof scenario === 'object') writeFileSync(written, JSON.stringify(scenario));
       const file = typeof scenario === 'object' ? written : join(root, 'test/lab/fault', scenario);
-      const where = ['--kernel', 'embedded', '--clock', 'warp', '--seed', SEED];
+      const seed = more.includes('--seed') ? [] : ['--seed', SEED];
+      const where = ['--kernel', 'embedded', '--clock', 'warp', ...seed];
       const argv = [join(root, 'dist/cli/main.js'), 'run', file, ...where, '--quiet', '--out', out];
       const done = spawnSync(process.execPath, [...argv, ...more], { cwd: root, encoding: 'utf8' });
       this.code = done.status;
