@@ -37,7 +37,7 @@ export const redis: Image = {
   start: startRedis,
 };
 
-const ADDRESS = /^[\w.:-]+$/;
+const ADDRESS = /^(?:[\w.:-]+|\[[\da-f.:]+\]:\d+)$/i;
 
 function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint[] {
   const complaints: EnvironmentComplaint[] = [];
@@ -140,8 +140,9 @@ function linesOf(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** '10.0.0.1:6380' is '10.0.0.1 6380' in both files; an IPv6 address has no port here. */
+/** '10.0.0.1:6380' is '10.0.0.1 6380' in both files; IPv6 with a port is '[fd00::1]:6380'. */
 function hostAndPort(address: string): string {
-  const [, host = address, port = String(SERVER_PORT)] = /^([^:]+):(\d+)$/.exec(address) ?? [];
+  const [, host = address, port = String(SERVER_PORT)] =
+    /^\[(.+)\]:(\d+)$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
   return `${host} ${port}`;
 }

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../errors.ts';
 import { socketAddress } from '../host/socket-address.ts';
@@ -62,9 +63,10 @@ async function removeIn(
 ): Promise<Found> {
   let problem = 'it has no address';
   for (const address of addresses) {
-    const socket = connectFrom(node, { target: socketAddress(address), port });
-    const giveUp = setTimeout(() => socket.destroy(new Error('no answer')), ANSWERS_WITHIN_MS);
+    let socket: Socket | undefined;
+    const giveUp = setTimeout(() => socket?.destroy(new Error('no answer')), ANSWERS_WITHIN_MS);
     try {
+      socket = connectFrom(node, { target: socketAddress(address), port });
       await connected(socket);
       const session = await adapter.open(socket, ledger);
       return await removeBy(session, adapter);
@@ -72,7 +74,7 @@ async function removeIn(
       problem = adapter.answerOf(error)?.problem ?? messageOf(error);
     } finally {
       clearTimeout(giveUp);
-      socket.destroy();
+      socket?.destroy();
     }
   }
   return { problem };

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { ifThere } from '../../host/absent.ts';
 import { pathInRoot } from '../../host/path-in-root.ts';
 import { argvOf, processesIn } from '../../host/processes.ts';
+import { socketAddress, type SocketAddress, type SocketPath } from '../../host/socket-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 
 /** __SO_ACCEPTCON, include/uapi/linux/net.h */
@@ -27,16 +29,24 @@ export function listeningPaths(table: string): string[] {
   });
 }
 
-/** The port of a Redis server or sentinel that runs in a node, as its title says it: 'redis-server *:6380'. */
-export function redisPortIn(node: StartedNode, mode: 'server' | 'sentinel'): number | null {
+/** Where a daemon that listens at `host` is reached in its own node. */
+export function ownAddress(host: string): SocketAddress {
+  if (host === '::' || host === '::*') return socketAddress('::1');
+  return socketAddress(host === '0.0.0.0' || isIP(host) === 0 ? '127.0.0.1' : host);
+}
+
+/** Where a Redis server or sentinel that runs in a node listens, as its title says it: 'redis-server *:6380'. */
+export function redisPathIn(node: StartedNode, mode: 'server' | 'sentinel'): SocketPath | null {
   for (const { pid } of processesIn(node.netnsFd)) {
-    const port = redisPortOf(argvOf(pid).join(' '), mode);
-    if (port !== null) return port;
+    const path = redisPathOf(argvOf(pid).join(' '), mode);
+    if (path !== null) return path;
   }
   return null;
 }
 
-export function redisPortOf(title: string, mode: 'server' | 'sentinel'): number | null {
-  const [, port, own] = /^\S*redis-\S+ \S*:(\d+)(?: \[(\w+)\])?$/.exec(title.trim()) ?? [];
-  return port !== undefined && (own === 'sentinel') === (mode === 'sentinel') ? Number(port) : null;
+export function redisPathOf(title: string, mode: 'server' | 'sentinel'): SocketPath | null {
+  const [, host, port, own] =
+    /^\S*redis-\S+ -?(\S*):(\d+)(?: \[(\w+)\])?$/.exec(title.trim()) ?? [];
+  if (host === undefined || (own === 'sentinel') !== (mode === 'sentinel')) return null;
+  return { target: ownAddress(host), port: Number(port) };
 }

@@ -1,11 +1,12 @@
 import { AbstractConnector, Redis } from 'ioredis';
 import type { Socket } from 'node:net';
-import { socketAddress } from '../../host/socket-address.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { socketAddress, type SocketPath } from '../../host/socket-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { Answer } from './daemon-session.ts';
 import { connectFrom, problemOf } from '../../host/stream-socket.ts';
 import { KeptSession } from './kept-session-run.ts';
-import { redisPortIn } from './listening-run.ts';
+import { redisPathIn } from './listening-run.ts';
 
 const PORTS = { server: 6379, sentinel: 26379 } as const;
 type Mode = keyof typeof PORTS;
@@ -14,7 +15,7 @@ const LOCALHOST = socketAddress('127.0.0.1');
 /** A Redis server or a sentinel, asked over one connection. */
 export class RedisSession<Seen extends object> extends KeptSession<Seen> {
   readonly #mode: Mode;
-  #port: number;
+  #path: SocketPath;
   readonly #question: (client: Redis) => Promise<Seen | null>;
   #client: Redis | null = null;
   #socket: Socket | null = null;
@@ -23,7 +24,7 @@ export class RedisSession<Seen extends object> extends KeptSession<Seen> {
   constructor(node: StartedNode, mode: Mode, question: (client: Redis) => Promise<Seen | null>) {
     super(node);
     this.#mode = mode;
-    this.#port = PORTS[mode];
+    this.#path = { target: LOCALHOST, port: PORTS[mode] };
     this.#question = question;
   }
 
@@ -41,11 +42,11 @@ export class RedisSession<Seen extends object> extends KeptSession<Seen> {
     }
   }
 
-  /** It runs, and listens at another port: it is asked there from now on. */
+  /** It runs, and listens at another address or port: it is asked there from now on. */
   #isElsewhere(): boolean {
-    const port = redisPortIn(this.node, this.#mode) ?? this.#port;
-    const isOther = port !== this.#port;
-    this.#port = port;
+    const path = redisPathIn(this.node, this.#mode) ?? this.#path;
+    const isOther = !isDeepStrictEqual(path, this.#path);
+    this.#path = path;
     return isOther;
   }
 
@@ -58,8 +59,7 @@ export class RedisSession<Seen extends object> extends KeptSession<Seen> {
   #open(): Redis {
     this.#problem = undefined;
     const connect = (): Socket => {
-      const path = { target: LOCALHOST, port: this.#port };
-      const socket = connectFrom(this.node, path);
+      const socket = connectFrom(this.node, this.#path);
       socket.once('error', (error) => {
         this.#problem = error;
       });

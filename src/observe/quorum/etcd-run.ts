@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { StartedNode } from '../../lab/lab.ts';
-import { socketAddress } from '../../host/socket-address.ts';
+import { ownAddress } from '../ask/listening-run.ts';
 import { JsonSession, type OwnPort } from '../ask/json-session-run.ts';
 import type { DaemonSession } from '../ask/daemon-session.ts';
 import type { MemberSeen } from './quorum-reducer.ts';
@@ -45,6 +45,5 @@ export function memberOf(body: unknown): MemberSeen | null {
 function clientPort(urls = 'http://0.0.0.0:2379'): OwnPort {
   const { hostname, port } = new URL(urls.split(',')[0] ?? '');
   const host = hostname.replace(/^\[|\]$/g, '');
-  const own = { '0.0.0.0': '127.0.0.1', '::': '::1', localhost: '127.0.0.1' }[host] ?? host;
-  return { address: socketAddress(own), port: Number(port || 2379) };
+  return { address: ownAddress(host), port: Number(port || 2379) };
 }

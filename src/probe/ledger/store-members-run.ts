@@ -22,7 +22,8 @@ export interface Members {
 
 const AGAIN_EVERY_MS = 500;
 const MOST_MS = 10_000;
-const LOOPBACK = socketAddress('127.0.0.1');
+/** IPv4 last: the last problem is the one that is told, and a node may have no IPv6. */
+const LOOPBACKS = [socketAddress('::1'), socketAddress('127.0.0.1')];
 
 /** What each member holds, asked in its own node, until all hold the same or their time is over. */
 export async function readMembers(options: Members): Promise<readonly StoreContent[]> {
@@ -38,7 +39,7 @@ export async function readMembers(options: Members): Promise<readonly StoreConte
 
 /** Where a member may listen for those in its own node. */
 export function memberAddresses(lab: StartedLab, member: string): readonly SocketAddress[] {
-  return [targetAddress(lab, { from: member, to: member }), LOOPBACK];
+  return [targetAddress(lab, { from: member, to: member }), ...LOOPBACKS];
 }
 
 function isSettled(contents: readonly StoreContent[]): boolean {

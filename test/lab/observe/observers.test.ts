@@ -25,6 +25,12 @@ describe('observers, of real daemons', function () {
     assert.ok(measure(report, 'outage') >= 4);
   });
 
+  it('reach stores that listen on IPv6 alone, and so does a ledger', async () => {
+    const run = await chaosRun(scenario('ipv6-stores/ipv6-stores.yml'), '--kernel', 'embedded');
+    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+    assert.equal(run.logs[0].match(/"store-content".*"records":\{"/g)?.length, 2);
+  });
+
   it('do not compare what belongs to several stores: two masters of two are no split', async () => {
     const run = await chaosRun(
       scenario('several-stores/several-stores.yml'),

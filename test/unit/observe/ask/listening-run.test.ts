@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { listeningPaths, redisPortOf } from '../../../../src/observe/ask/listening-run.ts';
+import { listeningPaths, redisPathOf } from '../../../../src/observe/ask/listening-run.ts';
 
 describe('observe/ask/listening-run', () => {
   it('finds the sockets at which somebody listens', () => {
@@ -14,10 +14,10 @@ describe('observe/ask/listening-run', () => {
   });
 
   it('reads the port of a Redis server in its title, and that of a sentinel', () => {
-    assert.equal(redisPortOf('/usr/bin/redis-server *:6380', 'server'), 6380);
-    assert.equal(redisPortOf('redis-server 0.0.0.0:6380 [cluster]', 'server'), 6380);
-    assert.equal(redisPortOf('redis-server *:26379 [sentinel]', 'server'), null);
-    assert.equal(redisPortOf('redis-server *:26379 [sentinel]', 'sentinel'), 26379);
-    assert.equal(redisPortOf('redis-cli -h a:6379', 'server'), null);
+    assert.equal(redisPathOf('/usr/bin/redis-server *:6380', 'server').port, 6380);
+    assert.equal(redisPathOf('redis-server 0.0.0.0:6380 [cluster]', 'server').port, 6380);
+    assert.equal(redisPathOf('redis-server *:26379 [sentinel]', 'server'), null);
+    assert.equal(redisPathOf('redis-server *:26379 [sentinel]', 'sentinel').port, 26379);
+    assert.equal(redisPathOf('redis-cli -h a:6379', 'server'), null);
   });
 });
