@@ -210,9 +210,8 @@ const MOST_NAMES = 5;
 
 /** Does this node forward frames between its interfaces? By kind, by image, or because it makes a bridge itself. */
 export function isBridge(node: TopologyNode): boolean {
-  if (node.kind === 'bridge' || node.kind === 'ovs-bridge' || node.mappedImage === 'bridge') {
-    return true;
-  }
+  if (node.kind === 'bridge' || node.kind === 'ovs-bridge') return true;
+  if (node.mappedImage === 'bridge' || node.mappedImage === 'openvswitch') return true;
   return node.exec.some((argv) =>
     argv.some((word, i) => word === 'type' && argv[i + 1] === 'bridge'),
   );

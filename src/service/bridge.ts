@@ -113,7 +113,7 @@ function startBridge(node: TopologyNode, links: readonly TopologyLink[]): ImageS
   };
 }
 
-function portsOf(node: TopologyNode, links: readonly TopologyLink[]): readonly Port[] {
+export function portsOf(node: TopologyNode, links: readonly TopologyLink[]): readonly Port[] {
   return links
     .flatMap((link) => [link.a, link.b])
     .filter((end) => end.node === node.name)
@@ -127,7 +127,7 @@ function batch(env: Readonly<Record<string, string>>, ports: readonly Port[]): r
   const maxAge = env['MAX_AGE'] ?? String(Math.max(DEFAULTS.maxAge, leastMaxAge(Number(hello))));
   return [
     // mcast_snooping off: a switch that prunes multicast by what it overheard would hide adverts from the lab
-    `link add name br0 address ${address(ports)} type bridge mcast_snooping 0` +
+    `link add name br0 address ${bridgeAddress(ports)} type bridge mcast_snooping 0` +
       ` stp_state ${stp ? '1' : '0'}` +
       ` priority ${env['BRIDGE_PRIORITY'] ?? '32768'}` +
       ` hello_time ${centiseconds(hello)}` +
@@ -148,7 +148,7 @@ function batch(env: Readonly<Record<string, string>>, ports: readonly Port[]): r
  * The lowest address of its ports, which is what the kernel would take, but given explicitly: an address that is not
  * "set by user" changes with the ports, and with it the bridge id and the root.
  */
-function address(ports: readonly Port[]): string {
+export function bridgeAddress(ports: readonly Port[]): string {
   return ports.map((port) => port.mac).sort()[0] ?? 'aa:c1:ab:00:00:01';
 }
 

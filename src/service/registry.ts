@@ -9,6 +9,7 @@ import { keepalived } from './keepalived.ts';
 import { linux } from './linux.ts';
 import { mariadb } from './mariadb.ts';
 import { nginx } from './nginx.ts';
+import { openvswitch } from './openvswitch.ts';
 import { qnetd } from './qnetd.ts';
 import { postgres } from './postgres.ts';
 import { redis } from './redis.ts';
@@ -24,6 +25,7 @@ export const images: Readonly<Record<string, Image>> = {
   tools,
   multitool,
   bridge,
+  openvswitch,
   frr,
   keepalived,
   firewall,

@@ -1,16 +1,20 @@
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
+import type { Answer } from '../ask/daemon-session.ts';
 import type { Frame, FrameBody } from '../decode/frame.ts';
 import { wireEnds, type WireEnds } from '../lab-view.ts';
 import { REPORT_DELAY_NS } from '../lateness.ts';
 import { Places, type Place } from '../places.ts';
 import { inOrder, type LinkSeen, type SetSignal } from '../seen.ts';
 import { instance } from '../signal-path.ts';
+import { DISABLED_PORT, UNKNOWN_PORT, type OvsSeen } from './ovs-tables.ts';
 import { pathToRoot, type BridgePort, type RootVector } from './stp-path.ts';
 import {
+  ovsBridges,
   PORT_STATES,
   portsOf,
   rootPortPath,
   stpBridges,
+  withOvsAsBridges,
   type PortState,
   type StpParams,
 } from './stp.ts';
@@ -28,6 +32,16 @@ interface Bridge {
   flagsChange: boolean;
 }
 
+/** A node with Open vSwitch, which says itself what it believes. */
+interface Switch {
+  readonly place: Place;
+  /** null: not known */
+  rootIds: readonly string[] | null;
+}
+
+const HELLO_JITTER_NS = 100_000_000;
+const WITHOUT_POWER: OvsSeen = { ports: new Map(), bridges: [] };
+
 /**
  * Port states from link reports; roots, root ports and topology changes from BPDUs. What a bridge says is believed
  * for as long as another bridge would believe it: max_age less the message's age (802.1D 8.6.4), and one hello.
@@ -43,6 +57,9 @@ export class StpReducer {
   readonly #trees = new Map<Place, Map<string, Bridge>>();
   readonly #nodeOfMac = new Map<string, string>();
   readonly #endsOf: WireEnds;
+  readonly #switches = new Map<string, Switch>();
+  /** until when RSTP flags a topology change; null: it flags none */
+  #rapidChangeUntilNs: number | null = null;
   #changes = 0;
   #tcns = 0;
   #begun = false;
@@ -50,7 +67,7 @@ export class StpReducer {
   constructor(id: string, params: StpParams, topology: Topology, set: SetSignal) {
     this.#id = id;
     this.#set = inOrder(set);
-    this.#places = new Places(topology);
+    this.#places = new Places(withOvsAsBridges(topology));
     this.#vlan = params.vlan;
     this.#states = new Map(
       stpBridges(params, topology).map((bridge) => [
@@ -59,11 +76,17 @@ export class StpReducer {
       ]),
     );
     this.#endsOf = wireEnds(topology);
+    for (const node of ovsBridges(params, topology)) {
+      const [place = ''] = portsOf(node, topology).flatMap((port) =>
+        this.#places.ofInterface(node, port),
+      );
+      this.#switches.set(node, { place, rootIds: null });
+    }
   }
 
   onLink(seen: LinkSeen): void {
     const ports = this.#states.get(seen.node);
-    if (ports === undefined) return;
+    if (ports === undefined || this.#switches.has(seen.node)) return;
     this.#nodeOfMac.set(seen.mac.replaceAll(':', ''), seen.node);
     const before = ports.get(seen.interface);
     if (before === undefined) return;
@@ -76,12 +99,32 @@ export class StpReducer {
       if (port !== undefined) port.state = state;
     }
     this.#set(instance(`${this.#id}.state`, seen.node, seen.interface), state, seen.tNs);
-    const states = [...this.#states.values()].flatMap((own) => [...own.values()]);
-    const count = (...of: readonly PortState[]): number =>
-      states.filter((each) => each !== null && of.includes(each)).length;
-    this.#set(`${this.#id}.forwarding`, count('forwarding'), seen.tNs);
-    this.#set(`${this.#id}.changing`, count('listening', 'learning'), seen.tNs);
+    this.#setCounts(seen.tNs);
     this.#setRootPort(seen.node, seen.tNs);
+  }
+
+  onOvs(node: string, answer: Answer<OvsSeen>, atNs: number, sinceNs: number = atNs): void {
+    const states = this.#states.get(node);
+    const own = this.#switches.get(node);
+    if (states === undefined || own === undefined) return;
+    this.#begin(atNs);
+    const seen = answer === 'down' ? WITHOUT_POWER : answer;
+    for (const name of states.keys()) {
+      const { state, role } =
+        seen === null ? UNKNOWN_PORT : (seen.ports.get(name) ?? DISABLED_PORT);
+      states.set(name, state);
+      this.#set(instance(`${this.#id}.state`, node, name), state, atNs, sinceNs);
+      this.#set(instance(`${this.#id}.role`, node, name), role, atNs, sinceNs);
+    }
+    for (const { bridgeId } of seen?.bridges ?? []) {
+      if (bridgeId !== null) this.#nodeOfMac.set(macOf(bridgeId), node);
+    }
+    const rootIds = seen?.bridges.map(({ rootId }) => rootId);
+    own.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
+    const rootPort = seen === null || own.rootIds === null ? null : rootPortOf(seen, states);
+    this.#set(rootPortPath(this.#id, node), rootPort, atNs, sinceNs);
+    this.#setCounts(atNs, sinceNs);
+    this.#setRoots(atNs, sinceNs);
   }
 
   /** Frames come in order of time. */
@@ -141,11 +184,19 @@ export class StpReducer {
     this.#nodeOfMac.set(macOf(bpdu.bridgeId), end.node);
     bridge.known = true;
     bridge.belief = vectorOf(bpdu, tNs);
-    const flagsChange = bpdu.topologyChange && bpdu.bridgeId === bpdu.rootId;
+    const isRapid = bpdu.bpduType === 'rst';
+    if (isRapid && bpdu.topologyChange) this.#flagRapidChange(bridge.belief);
+    const flagsChange = bpdu.topologyChange && !isRapid && bpdu.bridgeId === bpdu.rootId;
     if (flagsChange && !bridge.flagsChange) this.#changes += 1;
     bridge.flagsChange = flagsChange;
     this.#setRoots(tNs);
     this.#setRootPort(end.node, tNs);
+  }
+
+  /** In RSTP any bridge flags a change, and a root port just falls silent after it: the flag lasts a hello time. */
+  #flagRapidChange({ heardNs, helloNs }: RootVector): void {
+    if (this.#rapidChangeUntilNs === null) this.#changes += 1;
+    this.#rapidChangeUntilNs = heardNs + helloNs + HELLO_JITTER_NS;
   }
 
   #heard(end: TopologyEndpoint, place: Place, bpdu: Bpdu, tNs: number): void {
@@ -180,33 +231,86 @@ export class StpReducer {
         over.push({ untilNs: heard.untilNs, forget });
       }
     }
+    const untilNs = this.#rapidChangeUntilNs;
+    if (untilNs !== null && untilNs <= overNs) {
+      const forget = (): void => {
+        this.#rapidChangeUntilNs = null;
+        this.#setRoots(atNs, untilNs);
+      };
+      over.push({ untilNs, forget });
+    }
     over.sort((a, b) => a.untilNs - b.untilNs);
     for (const { forget } of over) forget();
   }
 
+  #setCounts(atNs: number, sinceNs?: number): void {
+    const statesOf = (node: string): (PortState | null)[] => [
+      ...(this.#states.get(node)?.values() ?? []),
+    ];
+    // of a Linux bridge, an interface without a state is no port
+    const isKnown = ![...this.#switches.keys()].flatMap(statesOf).includes(null);
+    const states = [...this.#states.keys()].flatMap(statesOf);
+    const count = (...of: readonly PortState[]): number | null =>
+      isKnown ? states.filter((each) => each !== null && of.includes(each)).length : null;
+    this.#set(`${this.#id}.forwarding`, count('forwarding'), atNs, sinceNs);
+    this.#set(`${this.#id}.changing`, count('listening', 'learning'), atNs, sinceNs);
+  }
+
+  /** The roots that are believed in, for each tree that has any; null: a switch does not tell. */
+  #roots(): readonly ReadonlySet<string>[] | null {
+    const roots = new Map<Place, Set<string>>();
+    const add = (place: Place, rootId: string): void => {
+      roots.set(place, (roots.get(place) ?? new Set<string>()).add(rootId));
+    };
+    for (const [place, tree] of this.#trees) {
+      for (const [node, { belief }] of tree) {
+        if (belief !== null && !this.#switches.has(node)) add(place, belief.rootId);
+      }
+    }
+    // Open vSwitch has one tree, whose BPDUs are untagged
+    if ((this.#vlan ?? '0') !== '0') return [...roots.values()];
+    for (const { place, rootIds } of this.#switches.values()) {
+      if (rootIds === null) return null;
+      for (const rootId of rootIds) add(place, rootId);
+    }
+    return [...roots.values()];
+  }
+
   /** Of several trees: the most roots that one of them has, and the root where it is the same in all. */
   #setRoots(atNs: number, sinceNs?: number): void {
-    const trees = [...this.#trees.values()].map((tree) => [...tree.values()]);
-    const roots = trees
-      .map((tree) => new Set(tree.flatMap((b) => (b.belief === null ? [] : [b.belief.rootId]))))
-      .filter(({ size }) => size > 0);
-    const names = roots.map(([root = '', ...more]) =>
+    const roots = this.#roots();
+    const names = (roots ?? []).map(([root = '', ...more]) =>
       more.length > 0 ? 'several' : (this.#nodeOfMac.get(macOf(root)) ?? 'other'),
     );
-    this.#set(`${this.#id}.roots`, Math.max(0, ...roots.map(({ size }) => size)), atNs, sinceNs);
-    this.#set(`${this.#id}.root`, names.length === 0 ? 'none' : same(names), atNs, sinceNs);
-    const flagged = trees.flat().some((bridge) => bridge.flagsChange);
+    this.#set(
+      `${this.#id}.roots`,
+      roots && Math.max(0, ...roots.map(({ size }) => size)),
+      atNs,
+      sinceNs,
+    );
+    this.#set(`${this.#id}.root`, roots?.length === 0 ? 'none' : same(names), atNs, sinceNs);
+    const bridges = [...this.#trees.values()].flatMap((tree) => [...tree.values()]);
+    const flagged =
+      this.#rapidChangeUntilNs !== null || bridges.some((bridge) => bridge.flagsChange);
     this.#set(`${this.#id}.topology-change`, flagged, atNs, sinceNs);
     this.#set(`${this.#id}.topology-changes`, this.#changes, atNs, sinceNs);
   }
 
   #setRootPort(node: string, atNs: number, sinceNs?: number): void {
+    if (this.#switches.has(node)) return;
     const paths = [...this.#trees.values()].flatMap((tree) => {
       const bridge = tree.get(node);
       return bridge?.known === true ? [pathToRoot(bridge.belief, bridge.ports)] : [];
     });
     if (paths.length > 0) this.#set(rootPortPath(this.#id, node), same(paths), atNs, sinceNs);
   }
+}
+
+/** Null where it has several, or one that is no end of a link (a tunnel). */
+function rootPortOf({ ports }: OvsSeen, linked: ReadonlyMap<string, unknown>): string | null {
+  const names = [...ports].filter(([, { role }]) => role === 'root').map(([name]) => name);
+  if (names.length === 0) return 'none';
+  return names.every((name) => linked.has(name)) ? same(names) : null;
 }
 
 /** Null when they differ: there is no one answer. */

@@ -1,13 +1,23 @@
 import type { StartWatch } from '../watch.ts';
+import { OvsMonitor } from './ovs-monitor-run.ts';
 import { StpReducer } from './stp-reducer.ts';
-import type { StpParams } from './stp.ts';
+import { ovsBridges, type StpParams } from './stp.ts';
 
 const TICK_NS = 1_000_000_000;
 
 export const startStp: StartWatch<StpParams> = (params, context) => {
-  const reducer = new StpReducer(context.id, params, context.lab.topology, context.set);
+  const { id, lab, room } = context;
+  const now = (): number => room.now();
+  const reducer = new StpReducer(id, params, lab.topology, context.set);
+  const monitors = ovsBridges(params, lab.topology).map(
+    (node) =>
+      new OvsMonitor(lab.node(node), now, (answer, sinceNs) => {
+        reducer.onOvs(node, answer, now(), sinceNs);
+      }),
+  );
   context.every(TICK_NS, () => {
-    reducer.tick(context.room.now());
+    reducer.tick(now());
+    for (const monitor of monitors) monitor.check();
   });
   return Promise.resolve({
     onReport(report) {
@@ -16,6 +26,13 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
     onFrame(frame) {
       reducer.onFrame(frame);
     },
-    stop: () => Promise.resolve(),
+    explain: () =>
+      monitors.flatMap(({ node, isAlive }) =>
+        isAlive ? [] : [`Open vSwitch of ${node.name} gives no answer`],
+      ),
+    stop() {
+      for (const monitor of monitors.splice(0)) monitor.close();
+      return Promise.resolve();
+    },
   });
 };

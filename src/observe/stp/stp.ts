@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { Topology } from '../../lab/topology.ts';
-import { bridgeNames, endpointsOf, refuseNodes } from '../lab-view.ts';
+import type { Topology, TopologyNode } from '../../lab/topology.ts';
+import { bridgeNames, endpointsOf, isBridge, refuseNodes } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names, vlan } from '../parameters.ts';
@@ -18,16 +18,23 @@ export interface StpParams {
 export const PORT_STATES = ['disabled', 'listening', 'learning', 'forwarding', 'blocking'] as const;
 export type PortState = (typeof PORT_STATES)[number];
 
+export const PORT_ROLES = ['root', 'designated', 'alternate', 'backup', 'disabled'] as const;
+export type PortRole = (typeof PORT_ROLES)[number];
+
+/** A change reaches us through the switch's database, one transaction at a time. */
+const OVS_RESOLUTION_NS = 20_000_000;
+
 /** A root port is inferred from BPDUs, which come every hello time (2 s by default). */
 const HELLO_RESOLUTION_NS = 2_000_000_000;
 
 /**
  * Spanning tree (802.1D): port states from netlink events, the roots that bridges believe in from the BPDUs that
- * they send. A bridge that sends none (no designated port) is not heard, and does not count.
+ * they send. A bridge that sends none (no designated port) is not heard, and does not count. Open vSwitch (RSTP or STP) tells
+ * all that itself, and the roles of its ports.
  */
 export const stp: ObserverKind<StpParams> = {
   name: 'stp',
-  about: 'spanning tree: roots believed in, port states, root ports, topology changes',
+  about: 'spanning tree (STP, RSTP): roots believed in, port states, root ports, topology changes',
   schema: z.strictObject({
     bridges: names.describe('which of them (default: all bridges of the lab)'),
     vlan: vlan.optional().describe('the tree whose BPDUs are in this VLAN: 10, 0 for untagged'),
@@ -35,7 +42,11 @@ export const stp: ObserverKind<StpParams> = {
   example: 'tree: { stp: {} }',
   signals(id, params, topology) {
     const bridges = stpBridges(params, topology);
-    const common = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
+    const ovs = new Set(ovsBridges(params, topology));
+    const common = {
+      resolutionNs: ovs.size > 0 ? OVS_RESOLUTION_NS : EVENT_RESOLUTION_NS,
+      unit: '',
+    } as const;
     const number = { ...common, valueType: 'count' } as const;
     const flag = { ...common, valueType: 'boolean' } as const;
     const state = { ...common, valueType: 'state' } as const;
@@ -73,19 +84,26 @@ export const stp: ObserverKind<StpParams> = {
       const ports = portsOf(bridge, topology);
       const about = `the port of ${bridge} that leads to the root; 'none': it is the root, or has no path`;
       const states = [...ports, 'none'];
-      const resolutionNs = HELLO_RESOLUTION_NS;
+      const resolutionNs = ovs.has(bridge) ? OVS_RESOLUTION_NS : HELLO_RESOLUTION_NS;
       all.push({ ...state, path: rootPortPath(id, bridge), resolutionNs, states, about });
       for (const port of ports) {
         const portAbout = `STP state of port ${port} of ${bridge}`;
         const path = instance(`${id}.state`, bridge, port);
         all.push({ ...state, path, states: PORT_STATES, about: portAbout });
+        if (!ovs.has(bridge)) continue;
+        all.push({
+          ...state,
+          path: instance(`${id}.role`, bridge, port),
+          states: PORT_ROLES,
+          about: `role of port ${port} of ${bridge}`,
+        });
       }
     }
     return all;
   },
   shows,
   refuse(params, topology) {
-    const known = bridgeNames(topology);
+    const known = stpBridges({}, topology);
     if (known.length === 0) return { message: 'there is no bridge in the lab' };
     return refuseNodes(params.bridges, topology, ['bridges'], ({ name }) =>
       known.includes(name) ? undefined : `'${name}' is no bridge (bridges: ${known.join(', ')})`,
@@ -119,7 +137,26 @@ function shows(id: string, params: StpParams, topology: Topology): readonly Show
 }
 
 export function stpBridges(params: StpParams, topology: Topology): readonly string[] {
-  return params.bridges ?? bridgeNames(topology);
+  return params.bridges ?? bridgeNames(withOvsAsBridges(topology));
+}
+
+/** Those of the observed bridges that are Open vSwitch. */
+export function ovsBridges(params: StpParams, topology: Topology): readonly string[] {
+  const all = new Set(topology.nodes.filter(runsOvs).map(({ name }) => name));
+  return stpBridges(params, topology).filter((name) => all.has(name));
+}
+
+/** To the spanning tree a node that starts Open vSwitch itself is a bridge, though it may be a host to everything else. */
+export function withOvsAsBridges(topology: Topology): Topology {
+  const nodes = topology.nodes.map((node) => (runsOvs(node) ? { ...node, kind: 'bridge' } : node));
+  return { ...topology, nodes };
+}
+
+function runsOvs(node: TopologyNode): boolean {
+  if (node.mappedImage === 'openvswitch') return true;
+  if (isBridge(node)) return false;
+  const words = [node.image, ...(node.packages ?? []), ...node.exec.flat()];
+  return words.some((word) => /\b(?:openvswitch|ovs-vsctl)\b/.test(word));
 }
 
 /** The ports of a bridge that are ends of links, by interface name. */

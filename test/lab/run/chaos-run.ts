@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { globSync } from 'tinyglobby';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
@@ -24,6 +25,8 @@ export interface ChaosRun {
   readonly reports: readonly Report[];
   /** events.ndjson of each, in the same order */
   readonly logs: readonly string[];
+  /** of a single run: what its daemons wrote, by 'node/service.log' */
+  readonly serviceLogs: Readonly<Record<string, string>>;
 }
 
 /** What a run draws and its kernel's random numbers; CHAOS_TEST_SEED=2 is another sample, for which tests hold as well. */
@@ -37,7 +40,13 @@ export async function chaosRun(...args: readonly string[]): Promise<ChaosRun> {
     const run = [join(root, 'dist/cli/main.js'), 'run', ...args, ...seed];
     const argv = [...run, '--quiet', '--out', out];
     const { code, output } = await execute(argv);
-    return { code, output, reports: readReports(out), logs: readLogs(out) };
+    return {
+      code,
+      output,
+      reports: readReports(out),
+      logs: readLogs(out),
+      serviceLogs: readServiceLogs(out),
+    };
   } finally {
     rmSync(out, { recursive: true, force: true });
   }
@@ -58,6 +67,13 @@ function readReports(directory: string): readonly Report[] {
 
 function readLogs(directory: string): readonly string[] {
   return filesOf(directory, 'events.ndjson');
+}
+
+function readServiceLogs(directory: string): Record<string, string> {
+  const cwd = join(directory, 'logs');
+  return Object.fromEntries(
+    globSync('*/*.log', { cwd }).map((file) => [file, readFileSync(join(cwd, file), 'utf8')]),
+  );
 }
 
 function filesOf(directory: string, name: string): readonly string[] {

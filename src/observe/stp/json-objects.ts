@@ -1,0 +1,18 @@
+/** A string, which may be cut short, or a brace. */
+const TOKEN = /"(?:[^"\\]|\\.?)*"?|[{}]/gs;
+
+/** Splits JSON objects that follow each other without a separator. `rest` is the beginning of the next one. */
+export function splitObjects(text: string): { objects: string[]; rest: string } {
+  const objects: string[] = [];
+  let start = 0;
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (token === '{') depth += 1;
+    if (token !== '}') continue;
+    depth -= 1;
+    if (depth > 0) continue;
+    objects.push(text.slice(start, index + 1));
+    start = index + 1;
+  }
+  return { objects, rest: text.slice(start) };
+}

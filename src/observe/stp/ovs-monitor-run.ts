@@ -1,0 +1,95 @@
+import { isOff, type StartedNode } from '../../lab/lab.ts';
+import type { Answer } from '../ask/daemon-session.ts';
+import { listeningSocket } from '../ask/listening-run.ts';
+import { OvsRpc } from './ovs-rpc-run.ts';
+import { MONITOR_REQUESTS, OvsTables, type OvsSeen } from './ovs-tables.ts';
+
+const DATABASE_SOCKET = /\/db\.sock$/;
+const SWITCH_SOCKET = /\/ovs-vswitchd[.\d]*\.ctl$/;
+
+interface Session {
+  readonly database: OvsRpc;
+  readonly vswitchd: OvsRpc;
+  readonly tables: OvsTables;
+}
+
+/** `sinceNs`: of one that has fallen silent, its last sign of life */
+type Tell = (answer: Answer<OvsSeen>, sinceNs?: number) => void;
+
+/**
+ * Follows the database of a node's Open vSwitch, where ovs-vswitchd writes each change of the tree. The database keeps the last
+ * word of a switch that is dead or frozen, so it counts only while both daemons answer. Only a node without power is 'down':
+ * without its daemon the kernel goes on forwarding the flows that it has.
+ */
+export class OvsMonitor {
+  readonly node: StartedNode;
+  readonly #now: () => number;
+  readonly #tell: Tell;
+  #session: Session | null = null;
+  #isAsked = false;
+  /** when it was last known to be alive; null: it is not */
+  #aliveNs: number | null = null;
+
+  constructor(node: StartedNode, now: () => number, tell: Tell) {
+    this.node = node;
+    this.#now = now;
+    this.#tell = tell;
+  }
+
+  get isAlive(): boolean {
+    return this.#aliveNs !== null;
+  }
+
+  /** Call it at an interval, which is the time that the daemons have to answer. */
+  check(): void {
+    const session = (this.#session ??= this.#open());
+    if (session === null || this.#isAsked) {
+      this.#tellUnknown(this.#aliveNs ?? undefined);
+      return;
+    }
+    this.#isAsked = true;
+    session.vswitchd.call('ofproto/list', [], (bridges) => {
+      // what the switch has written by now comes before this echo
+      session.database.call('echo', [], () => {
+        this.#isAsked = false;
+        // a switch that has just started has no bridge yet, and has not replaced the status of the one before it
+        if (typeof bridges === 'string' && bridges !== '') this.#tellSeen(session.tables);
+      });
+    });
+  }
+
+  close(): void {
+    this.#session?.database.close();
+    this.#session?.vswitchd.close();
+    this.#session = null;
+    this.#isAsked = false;
+  }
+
+  #open(): Session | null {
+    const databasePath = listeningSocket(this.node, DATABASE_SOCKET);
+    const switchPath = listeningSocket(this.node, SWITCH_SOCKET);
+    if (databasePath === null || switchPath === null) return null;
+    const tables = new OvsTables();
+    const onClose = (): void => {
+      this.close();
+      this.#tellUnknown();
+    };
+    const onUpdate = (updates: unknown): void => {
+      if (!tables.update(updates)) onClose();
+      else if (this.isAlive) this.#tellSeen(tables);
+    };
+    const database = new OvsRpc(databasePath, { onUpdate, onClose });
+    database.call('monitor', ['Open_vSwitch', null, MONITOR_REQUESTS], onUpdate);
+    return { database, vswitchd: new OvsRpc(switchPath, { onClose }), tables };
+  }
+
+  #tellSeen(tables: OvsTables): void {
+    this.#aliveNs = this.#now();
+    this.#tell(tables.seen());
+  }
+
+  #tellUnknown(sinceNs?: number): void {
+    this.#aliveNs = null;
+    this.#tell(isOff(this.node) ? 'down' : null, sinceNs);
+  }
+}

@@ -1,0 +1,148 @@
+import { z } from 'zod';
+import { PORT_ROLES, PORT_STATES, type PortRole, type PortState } from './stp.ts';
+
+export interface OvsPort {
+  readonly state: PortState | null;
+  readonly role: PortRole | null;
+}
+
+/** The spanning tree as Open vSwitch has it in one node. */
+export interface OvsSeen {
+  /** by interface */
+  readonly ports: ReadonlyMap<string, OvsPort>;
+  /** its bridges that run RSTP or STP; identifiers as in BPDUs, null until the switch has told them */
+  readonly bridges: readonly { readonly bridgeId: string | null; readonly rootId: string | null }[];
+}
+
+// values as RFC 7047 5.1 writes them
+const uuid = z.tuple([z.literal('uuid'), z.string()]).transform(([, id]) => id);
+const map = z
+  .tuple([z.literal('map'), z.array(z.tuple([z.string(), z.string()]))])
+  .transform(([, pairs]) => new Map(pairs));
+const setOf = (atom: z.ZodType<string>): z.ZodType<string[]> =>
+  z.union([
+    z.tuple([z.literal('set'), z.array(atom)]).transform(([, atoms]) => atoms),
+    atom.transform((only) => [only]),
+  ]);
+
+// columns of ovs-vswitchd.conf.db(5)
+const bridgeRow = z.object({
+  ports: setOf(uuid),
+  rstp_enable: z.boolean(),
+  rstp_status: map,
+  stp_enable: z.boolean(),
+  status: map,
+});
+const portRow = z.object({ interfaces: setOf(uuid), rstp_status: map, status: map });
+const interfaceRow = z.object({ name: z.string(), link_state: setOf(z.string()) });
+type BridgeRow = z.infer<typeof bridgeRow>;
+type PortRow = z.infer<typeof portRow>;
+type InterfaceRow = z.infer<typeof interfaceRow>;
+
+type RowUpdates<Row> = Record<string, { new?: Row | undefined }>;
+const updatesOf = <Row>(row: z.ZodType<Row>): z.ZodType<RowUpdates<Row>> =>
+  z.record(z.string(), z.object({ new: row.optional() })).default({});
+const tableUpdates = z.object({
+  Bridge: updatesOf(bridgeRow),
+  Port: updatesOf(portRow),
+  Interface: updatesOf(interfaceRow),
+});
+
+export const MONITOR_REQUESTS: Readonly<Record<string, { columns: string[] }>> = {
+  Bridge: { columns: Object.keys(bridgeRow.shape) },
+  Port: { columns: Object.keys(portRow.shape) },
+  Interface: { columns: Object.keys(interfaceRow.shape) },
+};
+
+/** A replica of what a switch's database says of the spanning tree. */
+export class OvsTables {
+  readonly #bridges = new Map<string, BridgeRow>();
+  readonly #ports = new Map<string, PortRow>();
+  readonly #interfaces = new Map<string, InterfaceRow>();
+
+  /** False: these are no table updates, so the replica is out of date. */
+  update(updates: unknown): boolean {
+    const { data } = tableUpdates.safeParse(updates);
+    if (data === undefined) return false;
+    apply(data.Bridge, this.#bridges);
+    apply(data.Port, this.#ports);
+    apply(data.Interface, this.#interfaces);
+    return true;
+  }
+
+  seen(): OvsSeen {
+    const bridges = [...this.#bridges.values()];
+    const ports = new Map<string, OvsPort>();
+    for (const bridge of bridges) {
+      const isTold = !runsTree(bridge) || identifiers(bridge).rootId !== null;
+      for (const port of rows(bridge.ports, this.#ports)) {
+        for (const member of rows(port.interfaces, this.#interfaces)) {
+          const seen = rstpPort(port) ?? stpPort(port) ?? plainPort(member);
+          ports.set(member.name, isTold ? seen : UNKNOWN_PORT);
+        }
+      }
+    }
+    return { ports, bridges: bridges.filter(runsTree).map(identifiers) };
+  }
+}
+
+export const UNKNOWN_PORT: OvsPort = { state: null, role: null };
+export const DISABLED_PORT: OvsPort = { state: 'disabled', role: 'disabled' };
+
+function apply<Row>(updates: RowUpdates<Row>, table: Map<string, Row>): void {
+  for (const [id, { new: row }] of Object.entries(updates)) {
+    if (row === undefined) table.delete(id);
+    else table.set(id, row);
+  }
+}
+
+function rows<Row>(ids: readonly string[], table: ReadonlyMap<string, Row>): Row[] {
+  return ids.map((id) => table.get(id)).filter((row) => row !== undefined);
+}
+
+function runsTree(bridge: BridgeRow): boolean {
+  return bridge.rstp_enable || bridge.stp_enable;
+}
+
+/** RSTP writes the priority apart from the system id extension: '8.000.aac1ab000001'. */
+function identifiers({ rstp_status: rapid, status }: BridgeRow): OvsSeen['bridges'][number] {
+  return {
+    bridgeId: rapid.get('rstp_bridge_id')?.replace('.', '') ?? status.get('stp_bridge_id') ?? null,
+    rootId:
+      rapid.get('rstp_root_id')?.replace('.', '') ?? status.get('stp_designated_root') ?? null,
+  };
+}
+
+/** RSTP has one state for three of STP; the role tells them apart (802.1D-2004 table 17-1). */
+const DISCARDING: Readonly<Record<PortRole, PortState>> = {
+  root: 'listening',
+  designated: 'listening',
+  alternate: 'blocking',
+  backup: 'blocking',
+  disabled: 'disabled',
+};
+
+function rstpPort({ rstp_status: status }: PortRow): OvsPort | undefined {
+  const state = status.get('rstp_port_state');
+  if (state === undefined) return undefined;
+  const role = oneOf(PORT_ROLES, status.get('rstp_port_role'));
+  const isDiscarding = state === 'Discarding' && role !== null;
+  return { state: isDiscarding ? DISCARDING[role] : oneOf(PORT_STATES, state), role };
+}
+
+function stpPort({ status }: PortRow): OvsPort | undefined {
+  const state = status.get('stp_state');
+  if (state === undefined) return undefined;
+  if (state === 'disabled') return DISABLED_PORT;
+  return { state: oneOf(PORT_STATES, state), role: oneOf(PORT_ROLES, status.get('stp_role')) };
+}
+
+/** A port outside of the tree forwards whenever its link is up. */
+function plainPort({ link_state: [link] }: InterfaceRow): OvsPort {
+  if (link === undefined) return UNKNOWN_PORT;
+  return link === 'up' ? { state: 'forwarding', role: 'disabled' } : DISABLED_PORT;
+}
+
+function oneOf<Name extends string>(names: readonly Name[], text: string | undefined): Name | null {
+  return names.find((name) => name === text?.toLowerCase()) ?? null;
+}

@@ -1,0 +1,76 @@
+import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
+import { bridge, bridgeAddress, portsOf } from './bridge.ts';
+import type { Complaints } from './complaints.ts';
+import type { Image, ImageStart } from './service.ts';
+
+const RUN = '/run/openvswitch';
+const DATABASE = `${RUN}/conf.db`;
+const SOCKET = `${RUN}/db.sock`;
+const SERVER = '/usr/sbin/ovsdb-server';
+const SWITCH = '/usr/sbin/ovs-vswitchd';
+/** ovs-appctl finds a daemon by its pid file. */
+const DAEMON_OPTIONS = ['--pidfile', '-vsyslog:off', '-vconsole:info'];
+/**
+ * Version 3.1.0 counts no processor in a kernel's first 10 s. Started then, as it would be in the embedded kernel, it never
+ * receives a frame.
+ */
+const AWAIT_UPTIME = 'IFS=. read -r up _ </proc/uptime; [ "$up" -ge 10 ] || sleep $((10 - up))';
+
+const COMPLAINTS: Complaints = {
+  stamp: /^\S+\|(?:WARN|ERR)\|/,
+  messages: [
+    // a kernel without the module
+    [/^failed to (?:open datapath|create bridge)/, 'other-lab'],
+    [/^could not (?:open|add) network device/, 'notice'],
+  ],
+};
+
+/**
+ * A switch: Open vSwitch on the kernel's datapath. A lab configures it with ovs-vsctl in `exec`; RSTP is on from the start,
+ * because a ring would loop until then.
+ */
+export const openvswitch: Image = {
+  name: 'openvswitch',
+  about: 'a switch: Open vSwitch with a bridge (br0) over all links of the node, and RSTP',
+  standsFor: [],
+  level: 'pid',
+  takes: { memoryMb: 24, processes: 10 },
+  packages: ['openvswitch-switch'],
+  lockedAlone: true,
+  programs: [SERVER, SWITCH, '/usr/bin/ovsdb-tool', '/usr/bin/ovs-vsctl'],
+  privateDirectories: [{ path: RUN, mode: 0o755 }],
+  environment: {},
+  sysctls: bridge.sysctls,
+  start: startSwitch,
+};
+
+function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageStart {
+  const ports = portsOf(node, links);
+  const commands = [
+    ['init'],
+    ['add-br', 'br0'],
+    ['set', 'bridge', 'br0', 'rstp_enable=true', `other_config:hwaddr=${bridgeAddress(ports)}`],
+    ...ports.map((port) => ['add-port', 'br0', port.interface]),
+  ];
+  return {
+    files: {},
+    setUp: [
+      ['ovsdb-tool', 'create', DATABASE],
+      ['sh', '-c', AWAIT_UPTIME],
+    ],
+    services: [
+      {
+        name: 'ovsdb-server',
+        argv: [SERVER, DATABASE, `--remote=punix:${SOCKET}`, ...DAEMON_OPTIONS],
+        readyPath: SOCKET,
+      },
+      {
+        name: 'ovs-vswitchd',
+        argv: [SWITCH, `unix:${SOCKET}`, ...DAEMON_OPTIONS],
+        readyPath: `${RUN}/ovs-vswitchd.pid`,
+        complaints: COMPLAINTS,
+      },
+    ],
+    configure: [['ovs-vsctl', '--timeout=30', ...commands.flatMap((words) => ['--', ...words])]],
+  };
+}

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+import { assertWitnessed, epochMs, eventsOf, stepsOf, valueAt } from './signal-steps.ts';
+import { witnessSeeds } from './witness-seeds.ts';
+
+const discardingAsOne = (state) =>
+  ['learning', 'forwarding', null].includes(state) ? state : 'discarding';
+
+describe('RSTP of Open vSwitch', function () {
+  this.timeout(600_000);
+
+  it('takes less than a second after a loss of carrier, and three hellos after a black hole', async () => {
+    const run = await chaosRun('scenarios/rstp-cut.yml', '--kernel', 'embedded');
+    const report = onlyReport(run);
+    assert.equal(report.verdict.outcome, 'pass', run.output);
+    assert.ok(measure(report, 'cut-blackout') < 1);
+    assert.ok(measure(report, 'silent-blackout') > 2.9);
+  });
+
+  for (const seed of witnessSeeds) {
+    describe(`under flapping, seed ${seed}`, () => {
+      let run, events;
+      before(async () => {
+        run = await chaosRun(
+          'test/lab/observe/rstp/flaps.yml',
+          '--kernel',
+          'embedded',
+          '--seed',
+          String(seed),
+        );
+        events = eventsOf(run.logs[0]);
+      });
+
+      it('has the port states that the datapath has logged', () => {
+        const log = run.serviceLogs['sw3/ovs-vswitchd.log'];
+        for (const port of ['eth2', 'eth3']) {
+          const line = new RegExp(
+            `^(\\S+) port ${port}: RSTP state changed from \\w+ to (\\w+)`,
+            'gm',
+          );
+          const witnessed = [...log.matchAll(line)].map(([, stamp, state]) => ({
+            value: discardingAsOne(state.toLowerCase()),
+            ms: Date.parse(stamp) - epochMs(events),
+          }));
+          const observed = stepsOf(events, `tree.state["sw3","${port}"]`).map(({ value, ms }) => ({
+            value: discardingAsOne(value),
+            ms,
+          }));
+          assertWitnessed(observed, witnessed, { what: port, untilMs: 33_000, resolutionMs: 20 });
+        }
+      });
+
+      it('is unknown while a daemon is frozen or dead, and known again after it', () => {
+        const signals = [
+          'tree.root',
+          'tree.forwarding',
+          'tree.sw3.root-port',
+          'tree.state["sw3","eth3"]',
+        ];
+        const at = (seconds) => signals.map((signal) => valueAt(events, signal, seconds));
+        for (const seconds of [35.1, 38.9, 41.1, 43.9, 46.1, 47.9, 54.1]) {
+          assert.deepEqual(at(seconds), [null, null, null, null], `at ${seconds} s`);
+        }
+        for (const seconds of [39.1, 61.9, Infinity]) {
+          assert.deepEqual(at(seconds), ['sw1', 7, 'eth2', 'blocking'], `at ${seconds} s`);
+        }
+        assert.deepEqual(at(67.9), ['sw2', 3, 'eth3', 'forwarding'], 'the root has no power');
+      });
+    });
+  }
+});

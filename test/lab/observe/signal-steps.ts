@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+
+/** A value of a signal, and from when it holds, in ms of lab time. */
+interface Step {
+  readonly value: unknown;
+  readonly ms: number;
+}
+
+export function eventsOf(log: string): any[] {
+  return log
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+}
+
+export function stepsOf(events: any[], signal: string): Step[] {
+  return events
+    .filter((event) => event.type === 'signal' && event.signal === signal)
+    .map(({ value, since, t }) => ({ value, ms: (since ?? t) / 1e6 }));
+}
+
+export function valueAt(events: any[], signal: string, seconds: number): unknown {
+  return stepsOf(events, signal).findLast(({ ms }) => ms <= seconds * 1000)?.value;
+}
+
+/** What the nodes' clock showed at lab time 0, by a step `clock` that runs `date +%s%3N`. */
+export function epochMs(events: any[]): number {
+  const { output, to } = events.find(({ type, step }) => type === 'act' && step === 'clock');
+  return Number(output) - to / 1e6;
+}
+
+/**
+ * From lab time 0 on, no change is invented and none is missed, and each is on time. Only what lasted less than the resolution
+ * may go unseen.
+ */
+export function assertWitnessed(
+  observed: Step[],
+  witnessed: Step[],
+  { what, untilMs, resolutionMs },
+): void {
+  const [ours, theirs] = [observed, witnessed].map((steps) =>
+    steps.filter(({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= 0 && ms < untilMs),
+  );
+  const both = JSON.stringify({ ours, theirs });
+  assert.ok(theirs.length >= 2, `${what} did not flap: ${both}`);
+  for (const { value, ms } of ours) {
+    const isWitnessed = theirs.some(
+      (step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs,
+    );
+    assert.ok(isWitnessed, `${what}: ${value} at ${ms} ms is invented: ${both}`);
+  }
+  for (const [i, { value, ms }] of theirs.entries()) {
+    if ((theirs[i + 1]?.ms ?? Infinity) - ms < 2 * resolutionMs) continue;
+    const seen = observed.findLast((step) => step.ms <= ms + resolutionMs);
+    assert.equal(seen?.value, value, `${what}: ${value} at ${ms} ms is missed: ${both}`);
+  }
+}

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { splitObjects } from '../../../../src/observe/stp/json-objects.ts';
+
+describe('splitObjects', () => {
+  it('finds the same objects wherever the stream is cut, braces and quotes in strings or not', () => {
+    const objects = [{ a: { b: '}"{' } }, { c: '\\', d: '}}' }, {}].map((each) =>
+      JSON.stringify(each),
+    );
+    const stream = objects.join('');
+    for (let at = 0; at <= stream.length; at += 1) {
+      const first = splitObjects(stream.slice(0, at));
+      const second = splitObjects(first.rest + stream.slice(at));
+      assert.deepEqual([...first.objects, ...second.objects, second.rest], [...objects, '']);
+    }
+  });
+});
