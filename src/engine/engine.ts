@@ -147,6 +147,7 @@ async function setUp(run: Run): Promise<StartedLab> {
     isRootOfMachine: process.env['CHAOS_ROOT_OF'] === 'machine',
     onEvent: (event: LabEvent) => {
       log.add(room.now(), event);
+      run.watches.onLabEvent(event);
     },
   });
   outer.tell({ type: 'progress', text: 'lab is up; starting observers and probes' });
@@ -187,7 +188,8 @@ async function becomeReady(run: Run, lab: StartedLab): Promise<boolean> {
     now: () => room.now(),
     signal: abort.signal,
   });
-  const originNs = heldFromNs === null ? room.now() : heldFromNs + ready.holdNs;
+  const originNs =
+    heldFromNs === null ? room.now() : await run.watches.prepare(heldFromNs + ready.holdNs);
   for (const said of hearServices(lab)) log.add(originNs, said);
   if (heldFromNs === null) {
     log.add(originNs, {

@@ -24,6 +24,14 @@ export class SignalBoard {
     for (const spec of this.#specs.values()) this.#declare(spec, atNs);
   }
 
+  /** Declares those signals of an observer again that claim a finer resolution. The last declaration counts. */
+  limitResolution(id: string, resolutionNs: number, atNs: number): void {
+    for (const spec of this.#specs.values()) {
+      if (!spec.path.startsWith(`${id}.`) || spec.resolutionNs >= resolutionNs) continue;
+      this.#declare({ ...spec, resolutionNs }, atNs);
+    }
+  }
+
   set(path: string, value: SignalValue, atNs: number, sinceNs?: number): void {
     if (this.#values.has(path) && this.#values.get(path) === value) return;
     if (!this.#specs.has(path)) throw new Error(`signal '${path}' was never declared`);

@@ -5,7 +5,7 @@ import type { Watch, WatchContext } from '../observe/watch.ts';
 import { observerKind } from '../observe/registry.ts';
 import { probeKind } from '../probe/registry.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { StartedLab } from '../lab/lab.ts';
+import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import type { Room, RoomReport } from '../wire/room.ts';
 import type { UndoJournal } from '../undo/journal.ts';
 import type { EventLog } from './event-log.ts';
@@ -35,6 +35,8 @@ export class Watches {
   readonly #frames: FrameLog;
   #watches: Watch[] = [];
   readonly #byId = new Map<string, Watch>();
+  readonly #preparations: (() => Promise<void>)[] = [];
+  readonly #labListeners: ((event: LabEvent) => void)[] = [];
   #early: RoomReport[] | null = [];
 
   constructor(context: WatchesContext) {
@@ -63,6 +65,17 @@ export class Watches {
     const early = this.#early ?? [];
     this.#early = null;
     for (const report of early) this.#deliver(report);
+  }
+
+  onLabEvent(event: LabEvent): void {
+    for (const listener of this.#labListeners) listener(event);
+  }
+
+  /** Lets watches prepare for the timeline of a lab that was ready at `readyNs`. Gives the moment at which it can begin. */
+  async prepare(readyNs: number): Promise<number> {
+    if (this.#preparations.length === 0) return readyNs;
+    await Promise.all(this.#preparations.map((body) => body()));
+    return this.#context.room.now();
   }
 
   #add(id: string, watch: Watch | undefined): void {
@@ -113,6 +126,9 @@ export class Watches {
       emit: (atNs, event) => {
         log.add(atNs, event);
       },
+      beforeTimeline: (body) => this.#preparations.push(body),
+      onLabEvent: (listener) => this.#labListeners.push(listener),
+      limitResolution: (resolutionNs) => board.limitResolution(id, resolutionNs, room.now()),
       journal: (step) => journal.scope(`watch ${id}`, signal).step(step),
       every: (periodNs, body, firstNs = room.now() + periodNs) => {
         repeat({ room, signal, periodNs, firstNs, body, onFailure });

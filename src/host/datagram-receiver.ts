@@ -81,14 +81,14 @@ export class DatagramReceiver {
   }
 
   /** How many datagrams there were, at most `batch`; negative on failure (EAGAIN: none), see lastErrno(). */
-  receive(fd: number): number {
+  receive(fd: number, moreFlags = 0): number {
     const { batch, nameBytes, wholeLength = false } = this.#sizes;
     for (let k = 0; k < batch; k++) {
       const header = (k * HEADER.bytes) / 4;
       this.#headerWords[header + HEADER.nameLength / 4] = nameBytes;
       this.#headerWords[header + HEADER.controlLength / 4] = CONTROL_BYTES;
     }
-    const flags = MSG.DONTWAIT + (wholeLength ? MSG.TRUNC : 0);
+    const flags = MSG.DONTWAIT + moreFlags + (wholeLength ? MSG.TRUNC : 0);
     return attempt.recvmmsg(fd, this.#buffers.headers, batch, flags, null);
   }
 

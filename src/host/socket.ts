@@ -2,10 +2,17 @@ import { SystemCallError, libc } from './libc.ts';
 
 /** Numbers of sockets, as the kernel has them on every machine that we run on: socket(2), socket(7), recv(2). */
 
-export const AF = { INET: 2, BRIDGE: 7, INET6: 10, NETLINK: 16, PACKET: 17 } as const;
+export const AF = { UNIX: 1, INET: 2, BRIDGE: 7, INET6: 10, NETLINK: 16, PACKET: 17 } as const;
 
 /** Types, and flags that may be added to one. */
-export const SOCK = { STREAM: 1, DGRAM: 2, RAW: 3, NONBLOCK: 0o4000, CLOEXEC: 0o2000000 } as const;
+export const SOCK = {
+  STREAM: 1,
+  DGRAM: 2,
+  RAW: 3,
+  SEQPACKET: 5,
+  NONBLOCK: 0o4000,
+  CLOEXEC: 0o2000000,
+} as const;
 
 /** Levels of options, and of control messages. */
 export const SOL = { SOCKET: 1, PACKET: 263, NETLINK: 270 } as const;
@@ -13,6 +20,7 @@ export const SOL = { SOCKET: 1, PACKET: 263, NETLINK: 270 } as const;
 /** Options of level SOL.SOCKET. */
 export const SO = {
   REUSEADDR: 2,
+  TYPE: 3,
   SNDBUF: 7,
   RCVBUF: 8,
   RCVTIMEO: 20,
@@ -28,7 +36,12 @@ export const SO = {
 } as const;
 
 /** Flags of sending and receiving. */
-export const MSG = { TRUNC: 0x20, DONTWAIT: 0x40, NOSIGNAL: 0x4000 } as const;
+export const MSG = {
+  TRUNC: 0x20,
+  DONTWAIT: 0x40,
+  NOSIGNAL: 0x4000,
+  CMSG_CLOEXEC: 0x4000_0000,
+} as const;
 
 /** An option of level SOL.SOCKET whose value is a number. */
 export function setSocketOption(fd: number, option: number, value: number): void {

@@ -1,6 +1,8 @@
 /** Every kind of observer: a line each. */
 export { address } from './address/address.ts';
+export { bfd } from './bfd/bfd.ts';
 export { bgp } from './bgp/bgp.ts';
+export { isis } from './isis/isis.ts';
 export { link } from './link/link.ts';
 export { ospf } from './ospf/ospf.ts';
 export { quorum } from './quorum/quorum.ts';

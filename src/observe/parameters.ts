@@ -6,10 +6,12 @@ import { count, duration } from '../scenario/units.ts';
 /** Of nodes or links; without it a kind watches all that it can. */
 export const names: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.string()).min(1).optional();
 
+export const DEFAULT_POLL_NS = 1_000_000_000;
+
 /** How often each of `whom` is asked, ns. */
 export function poll(whom: string): z.ZodType<number> {
   return duration({ min: 100_000_000, max: 60_000_000_000 })
-    .default(1_000_000_000)
+    .default(DEFAULT_POLL_NS)
     .describe(`how often each ${whom} is asked: 100ms to 60s (default 1s)`);
 }
 

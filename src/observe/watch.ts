@@ -1,5 +1,5 @@
 import type { RunEventBody } from '../record/events.ts';
-import type { StartedLab } from '../lab/lab.ts';
+import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import type { Room, RoomReport } from '../wire/room.ts';
 import type { SetSignal } from './seen.ts';
 import type { UndoStep } from '../undo/journal.ts';
@@ -18,6 +18,12 @@ export interface WatchContext {
   journal(step: UndoStep): Promise<void>;
   /** call `body` at absolute lab times, every `periodNs`, first at `firstNs` (default: after one period); ends with the run */
   every(periodNs: number, body: () => void | Promise<void>, firstNs?: number): void;
+  /** Call `body` when the lab is ready; the timeline begins when it has resolved. */
+  beforeTimeline(body: () => Promise<void>): void;
+  /** Be told when nodes and their daemons start and end. */
+  onLabEvent(listener: (event: LabEvent) => void): void;
+  /** Its source turns out to be less exact than declared: none of its signals is finer than this, in all of the run. */
+  limitResolution(resolutionNs: number): void;
 }
 
 /** An observer or probe at work. Each report of the room reaches every one of them. */

@@ -1,5 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { ChaosError } from '../../errors.ts';
+import { ifThere } from '../../host/absent.ts';
+import { pathInRoot } from '../../host/path-in-root.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 import type { DaemonSession } from './daemon-session.ts';
@@ -26,6 +28,18 @@ export interface FrrPolling<Seen> {
   readonly reducer: AnswerReducer<Seen>;
 }
 
+/** For listing only: the kernel follows its links, also out of the node. */
+export function vtyDirectory({ initPid }: StartedNode): string {
+  return `/proc/${String(initPid)}/root/run/frr`;
+}
+
+/** Where we see the socket of a daemon. Links stay within its node. */
+export function vtyPath({ initPid }: StartedNode, daemon: string): string {
+  const root = `/proc/${String(initPid)}/root`;
+  // of a node that is going away: no socket
+  return ifThere(root, () => pathInRoot(root, `/run/frr/${daemon}.vty`));
+}
+
 /** Ask the same FRR daemon of several nodes one thing again and again. */
 export function pollFrr<Seen>(
   { daemon, command, parse, ...polling }: FrrPolling<Seen>,
@@ -34,7 +48,7 @@ export function pollFrr<Seen>(
   const open = (node: StartedNode): DaemonSession<Seen> => {
     if (node.initPid === null)
       throw new ChaosError('lab-failed', `node '${node.name}' runs no services`);
-    const vty = new FrrVty(() => `/proc/${String(node.initPid)}/root/run/frr/${daemon}.vty`);
+    const vty = new FrrVty(() => vtyPath(node, daemon));
     return {
       async ask() {
         const answer = await vty.query(command);
@@ -113,7 +127,8 @@ export class FrrVty {
   }
 }
 
-function completeAnswer(received: readonly Buffer[]): VtyAnswer | null {
+/** Null while its end is still to come. */
+export function completeAnswer(received: readonly Buffer[]): VtyAnswer | null {
   const bytes = received.length === 1 ? received[0]! : Buffer.concat(received);
   const end = bytes.length - TRAILER_BYTES;
   if (end < 0 || bytes[end] !== 0 || bytes[end + 1] !== 0 || bytes[end + 2] !== 0) return null;

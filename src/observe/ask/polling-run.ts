@@ -25,7 +25,7 @@ export interface Polling<Seen> {
 }
 
 /** A daemon that owes an answer for so many polls (stopped, starved) is no longer known. */
-const PATIENCE_POLLS = 3;
+export const PATIENCE_POLLS = 3;
 
 /** Ask the daemons of several nodes again and again, at the same moments, each in its own node. */
 export function startPolling<Seen>(

@@ -1,14 +1,16 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
 import { frrNodes, refuseFrrNodes } from '../ask/frr-nodes.ts';
-import { joinedPairs } from '../lab-view.ts';
-import type { ObserverKind } from '../observer.ts';
+import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names, poll } from '../parameters.ts';
+import { sessionPairs } from '../peers.ts';
+import { LOGGED, pairSignals } from '../session-signals.ts';
 import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 
 export interface BgpParams {
   readonly nodes?: readonly string[] | undefined;
+  readonly prefix?: string | undefined;
   /** ns */
   readonly poll: number;
 }
@@ -25,6 +27,19 @@ export const SESSION_STATES = [
 ] as const;
 export type SessionState = (typeof SESSION_STATES)[number];
 
+const DOWN_REASONS = [
+  'none',
+  'hold-timer',
+  'bfd',
+  'unreachable',
+  'prefix-limit',
+  'administrative',
+  'closed',
+  'daemon-down',
+  'other',
+] as const;
+export type DownReason = (typeof DOWN_REASONS)[number];
+
 export const bgp: ObserverKind<BgpParams> = {
   name: 'bgp',
   about: 'BGP sessions, by the word of the daemons at both ends',
@@ -32,14 +47,17 @@ export const bgp: ObserverKind<BgpParams> = {
     nodes: names.describe(
       'the routers (default: all that run FRR, with a `state` for those that a network joins)',
     ),
+    prefix: z
+      .union([z.cidrv4(), z.cidrv6()], 'expected a prefix such as 10.0.0.0/24 or 2001:db8::/48')
+      .optional()
+      .describe('a unicast prefix of the default VRF, whose best path at each router is watched'),
     poll: poll('daemon'),
   }),
-  example: 'core: { bgp: { poll: 1s } }',
+  example: 'core: { bgp: { prefix: 10.0.10.0/24 } }',
   signals(id, params, topology) {
-    const polled = { resolutionNs: params.poll, unit: '' } as const;
     return [
       {
-        ...polled,
+        ...LOGGED,
         path: `${id}.sessions`,
         valueType: 'count',
         unit: 'sessions',
@@ -47,18 +65,13 @@ export const bgp: ObserverKind<BgpParams> = {
           'sessions that are Established at both ends (at one, where the other is not watched)',
       },
       {
-        ...polled,
+        ...LOGGED,
         path: `${id}.established`,
         valueType: 'boolean',
         about: 'every session that a router is configured for is Established in that way',
       },
-      ...routerPairs(params, topology).map(([from, to]) => ({
-        ...polled,
-        path: instance(`${id}.state`, from, to),
-        valueType: 'state' as const,
-        states: SESSION_STATES,
-        about: `state of the session with ${to} as ${from} sees it`,
-      })),
+      ...routerPairs(params, topology).flatMap((pair) => sessionSignals(id, pair, params.poll)),
+      ...prefixSignals(id, params, topology),
     ];
   },
   shows: (id, params, topology) =>
@@ -70,13 +83,67 @@ export const bgp: ObserverKind<BgpParams> = {
   load: async () => (await import('./bgp-run.ts')).startBgp,
 };
 
-/** Sessions may cross other routers: of routers that are named it is any two. */
 export function routerPairs(
   { nodes }: BgpParams,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  if (nodes === undefined) return joinedPairs(frrNodes(nodes, topology), topology);
-  return nodes.flatMap((from) =>
-    nodes.filter((to) => to !== from).map((to) => [from, to] as const),
-  );
+  return sessionPairs(frrNodes(nodes, topology), nodes !== undefined, topology);
+}
+
+function sessionSignals(
+  id: string,
+  [from, to]: readonly [string, string],
+  pollNs: number,
+): readonly SignalSpec[] {
+  const prefixes = { valueType: 'count', unit: 'prefixes', resolutionNs: pollNs } as const;
+  return [
+    ...pairSignals(id, [from, to], 'session', SESSION_STATES),
+    {
+      ...LOGGED,
+      path: instance(`${id}.reason`, from, to),
+      valueType: 'state',
+      states: DOWN_REASONS,
+      about: `why ${from} last lost its session with ${to}`,
+    },
+    {
+      ...prefixes,
+      path: instance(`${id}.received`, from, to),
+      about: `prefixes that ${from} has accepted from ${to}`,
+    },
+    {
+      ...prefixes,
+      path: instance(`${id}.sent`, from, to),
+      about: `prefixes that ${from} advertises to ${to}`,
+    },
+  ];
+}
+
+function prefixSignals(id: string, params: BgpParams, topology: Topology): readonly SignalSpec[] {
+  const { nodes, prefix } = params;
+  if (prefix === undefined) return [];
+  const polled = { resolutionNs: params.poll, unit: '' };
+  const sources = ['none', ...topology.nodes.map(({ name }) => name)];
+  return frrNodes(nodes, topology).flatMap((node): SignalSpec[] => [
+    {
+      ...polled,
+      path: instance(`${id}.paths`, node),
+      valueType: 'count',
+      unit: 'paths',
+      about: `valid paths of ${node} to ${prefix}`,
+    },
+    {
+      ...polled,
+      path: instance(`${id}.via`, node),
+      valueType: 'state',
+      states: sources,
+      about: `the router from which ${node} has its best path to ${prefix}; itself for its own route`,
+    },
+    {
+      ...polled,
+      path: instance(`${id}.as-path-length`, node),
+      valueType: 'count',
+      unit: 'hops',
+      about: `length of the AS path from ${node} to ${prefix}; unknown while it has none`,
+    },
+  ]);
 }

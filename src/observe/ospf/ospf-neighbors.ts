@@ -11,9 +11,11 @@ export interface OspfNeighbor {
   /** our own address on that interface; '' as well */
   readonly localAddress: string;
   readonly state: NeighborState;
+  /** since it last moved up a state, where the daemon tells that */
+  readonly uptimeNs?: number;
 }
 
-const STATES: Readonly<Record<string, NeighborState>> = {
+export const FRR_STATES: Readonly<Record<string, NeighborState>> = {
   Down: 'down',
   Attempt: 'attempt',
   Init: 'init',
@@ -42,14 +44,14 @@ export function parseOspfNeighbors(text: string): readonly OspfNeighbor[] | unde
 
 /** The answer to `show ipv6 ospf6 neighbor json`, FRR 8 and later. */
 export function parseOspf6Neighbors(text: string): readonly OspfNeighbor[] | undefined {
-  // a daemon that has no OSPFv3 to do says so in words
-  if (text.startsWith('%')) return [];
+  // a daemon that has no OSPFv3 to do says so in words, or says nothing
+  if (text === '' || text.startsWith('%')) return [];
   const answer = jsonOf(text);
   const table = isMap(answer) ? answer['neighbors'] : undefined;
   if (!Array.isArray(table)) return undefined;
   return table.flatMap((line: unknown): readonly OspfNeighbor[] => {
     if (!isMap(line)) return [];
-    const state = STATES[textOf(line['state'])];
+    const state = FRR_STATES[textOf(line['state'])];
     if (state === undefined) return [];
     const [routerId, name] = [textOf(line['neighborId']), textOf(line['interfaceName'])];
     return [{ routerId, address: '', interface: name, localAddress: '', state }];
@@ -60,10 +62,11 @@ function neighborOf(routerId: string, line: unknown): readonly OspfNeighbor[] {
   if (!isMap(line)) return [];
   // 'Full/DR'
   const name = textOf(line['nbrState'] ?? line['state']).replace(/\/.*/, '');
-  const state = STATES[name];
+  const state = FRR_STATES[name];
   if (state === undefined) return []; // 'Deleted', 'DependUpon': not in the state machine
   // 'eth1:10.0.12.1'
   const shown = textOf(line['ifaceName']);
+  const uptimeMs = line['upTimeInMsec'];
   const colon = shown.lastIndexOf(':');
   return [
     {
@@ -72,6 +75,7 @@ function neighborOf(routerId: string, line: unknown): readonly OspfNeighbor[] {
       interface: colon < 0 ? shown : shown.slice(0, colon),
       localAddress: colon < 0 ? '' : shown.slice(colon + 1),
       state,
+      ...(typeof uptimeMs === 'number' && { uptimeNs: uptimeMs * 1e6 }),
     },
   ];
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '../../group-by.ts';
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
 import type { Answer } from '../ask/daemon-session.ts';
 import { frrNodes } from '../ask/frr-nodes.ts';
@@ -8,6 +9,7 @@ import type { OspfNeighbor } from './ospf-neighbors.ts';
 import { NEIGHBOR_STATES, type NeighborState, type OspfParams } from './ospf.ts';
 import { Places, type Place } from '../places.ts';
 import { inOrder, type AddressSeen, type LinkSeen, type SetSignal } from '../seen.ts';
+import { SessionTally, type Share } from '../session-tally.ts';
 import { instance } from '../signal-path.ts';
 
 /** of interfaces that lead to no wire */
@@ -40,16 +42,21 @@ export class OspfReducer {
   >();
   /** what each end has said of itself, by its name */
   readonly #demands = new Map<string, Demands>();
-  /** adjacencies that were complete once */
-  readonly #everComplete = new Set<string>();
-  /** of all that the whole lab's signals are made of, and how many there were when they were made */
-  #changes = 0;
-  #madeOfChanges = -1;
+  /** by node: its ends that sent hellos on a segment where another router did too */
+  readonly #talking = new Map<string, Set<string>>();
+  /** by node: its adjacencies that were complete once */
+  readonly #everComplete = new Map<string, Set<string>>();
+  readonly #pairsOf: ReadonlyMap<string, readonly (readonly [string, string])[]>;
+  readonly #tally: SessionTally;
+  /** routers whose share of the whole lab's signals has to be worked out again */
+  readonly #stale = new Set<string>();
 
   constructor(id: string, params: OspfParams, topology: Topology, set: SetSignal) {
     this.#id = id;
     this.#set = inOrder(set);
     this.#pairs = joinedPairs(frrNodes(params.nodes, topology), topology);
+    this.#pairsOf = groupBy(this.#pairs, ([from]) => from);
+    this.#tally = new SessionTally(frrNodes(params.nodes, topology));
     this.#places = new Places(topology);
     this.#version = params.version;
     for (const node of frrNodes(params.nodes, topology)) this.#tables.set(node, null);
@@ -61,13 +68,13 @@ export class OspfReducer {
 
   onLink(seen: LinkSeen): void {
     this.#places.onLink(seen);
-    this.#changes++;
+    this.#touch(seen.node);
   }
 
   onAddress(seen: AddressSeen): void {
     if (!this.#tables.has(seen.node)) return;
     const address = seen.address.replace(/\/.*/, '');
-    this.#changes++;
+    this.#touch(seen.node);
     for (const place of this.#placesOf(seen.node, seen.interface)) {
       const key = `${place} ${address}`;
       if (seen.present) this.#nodeOfAddress.set(key, seen.node);
@@ -100,27 +107,32 @@ export class OspfReducer {
   ): void {
     const table = answer === 'down' ? [] : answer;
     if (!this.#tables.has(node)) return;
-    if (!isSameTable(this.#tables.get(node), table)) this.#changes++;
-    this.#tables.set(node, table);
-    for (const [from, to] of this.#pairs) {
-      if (from !== node) continue;
+    if (!isSameTable(this.#tables.get(node), table)) {
+      // both the neighbours that it had and those that it has
+      this.#touch(node);
+      this.#tables.set(node, table);
+      this.#touch(node);
+    }
+    for (const [from, to] of this.#pairsOf.get(node) ?? []) {
       const state = table === null ? null : this.#bestState(from, table, to);
       this.#set(instance(`${this.#id}.state`, from, to), state, tNs, sinceNs);
       this.#tellSilence(instance(`${this.#id}.hello-gap`, from, to), tNs);
     }
-    // every router is asked many times a second, and each time all of them would be gone through
-    if (this.#madeOfChanges === this.#changes) return;
-    this.#madeOfChanges = this.#changes;
-    const all = [...this.#tables.values()];
-    if (all.includes(null)) {
-      this.#set(`${this.#id}.neighbors`, null, tNs, sinceNs);
-      this.#set(`${this.#id}.full`, null, tNs, sinceNs);
-      return;
+    for (const stale of this.#stale) this.#tally.set(stale, this.#shareOf(stale));
+    this.#stale.clear();
+    this.#set(`${this.#id}.neighbors`, this.#tally.count, tNs, sinceNs);
+    this.#set(`${this.#id}.full`, this.#tally.isComplete, tNs, sinceNs);
+  }
+
+  /** What changes in a router concerns it and its neighbours only. */
+  #touch(node: string): void {
+    const neighbors = (this.#tables.get(node) ?? []).flatMap(
+      (row) => this.#nodeOf(node, row) ?? [],
+    );
+    const joined = (this.#pairsOf.get(node) ?? []).map(([, to]) => to);
+    for (const each of [node, ...neighbors, ...joined]) {
+      if (this.#tables.has(each)) this.#stale.add(each);
     }
-    const complete = this.#adjacencies((state) => state === 'full');
-    for (const adjacency of complete) this.#everComplete.add(adjacency);
-    this.#set(`${this.#id}.neighbors`, complete.size, tNs);
-    this.#set(`${this.#id}.full`, complete.size > 0 && this.#allSettled(), tNs);
   }
 
   /** Routers that could be neighbours and are not, and why, as far as their own packets tell. */
@@ -166,20 +178,25 @@ export class OspfReducer {
 
   #spoke(end: TopologyEndpoint, router: string): void {
     if (!this.#tables.has(end.node)) return;
-    if (this.#nodeOfRouter.get(router) !== end.node) this.#changes++;
+    if (this.#nodeOfRouter.get(router) !== end.node) this.#touch(end.node);
     this.#nodeOfRouter.set(router, end.node);
     const name = `${end.node}:${end.interface}`;
     const segment = this.#segmentOf.get(name);
     if (segment === undefined) return;
     const speakers = this.#speakers.get(segment) ?? new Map<string, TopologyEndpoint>();
-    if (!speakers.has(name)) this.#changes++;
+    if (speakers.has(name)) return;
     this.#speakers.set(segment, speakers.set(name, end));
+    if ([...speakers.values()].every(({ node }) => node === end.node)) return;
+    for (const { node, interface: own } of speakers.values()) {
+      this.#talking.set(node, (this.#talking.get(node) ?? new Set()).add(own));
+      this.#stale.add(node);
+    }
   }
 
   #heard(end: TopologyEndpoint, router: string, tNs: number): void {
     const sender = this.#nodeOfRouter.get(router);
     if (sender === undefined) return;
-    if (!this.#pairs.some(([from, to]) => from === end.node && to === sender)) return;
+    if (!this.#pairsOf.get(end.node)?.some(([, to]) => to === sender)) return;
     const key = `${end.node}:${end.interface} ${sender}`;
     const beforeNs = this.#lastHello.get(key);
     this.#lastHello.set(key, tNs);
@@ -222,24 +239,22 @@ export class OspfReducer {
     return NEIGHBOR_STATES[Math.max(0, ...ranks)] ?? 'none';
   }
 
-  /** Pairs of ends between which both (one, where the other is not watched) are in such a state. */
-  #adjacencies(wanted: (state: NeighborState) => boolean): ReadonlySet<string> {
+  /** Adjacencies of a router whose both ends (one, where the other is not watched) are in such a state. */
+  #adjacencies(node: string, wanted: (state: NeighborState) => boolean): ReadonlySet<string> {
     const found = new Set<string>();
-    for (const [node, table] of this.#tables) {
-      for (const neighbor of table ?? []) {
-        if (!wanted(neighbor.state)) continue;
-        const other = this.#nodeOf(node, neighbor);
-        const answers = other === undefined ? undefined : this.#tables.get(other);
-        const mutual = answers?.some(
-          (answer) => wanted(answer.state) && this.#isBetween([node, neighbor], [other, answer]),
-        );
-        if (mutual === false) continue;
-        // version 3 says no addresses: there the routers are the ends
-        const { address, localAddress, routerId } = neighbor;
-        const ends = address === '' ? [node, other ?? routerId] : [localAddress, address];
-        const [place = ''] = this.#placesOf(node, neighbor.interface);
-        found.add([place, ...ends.sort()].join(' '));
-      }
+    for (const neighbor of this.#tables.get(node) ?? []) {
+      if (!wanted(neighbor.state)) continue;
+      const other = this.#nodeOf(node, neighbor);
+      const answers = other === undefined ? undefined : this.#tables.get(other);
+      const mutual = answers?.some(
+        (answer) => wanted(answer.state) && this.#isBetween([node, neighbor], [other, answer]),
+      );
+      if (answers === null || mutual === false) continue;
+      const { address, localAddress, routerId } = neighbor;
+      // version 3 says no addresses: there the routers are the ends
+      const ends = address === '' ? [node, other ?? routerId] : [localAddress, address];
+      const [place = ''] = this.#placesOf(node, neighbor.interface);
+      found.add([place, ...ends.sort()].join(' '));
     }
     return found;
   }
@@ -256,20 +271,21 @@ export class OspfReducer {
     return isHere && this.#nodeOf(other, answer) === node;
   }
 
-  /** Nobody on the way up; nobody missing who was complete before; every end that talks to another has a Full one. */
-  #allSettled(): boolean {
-    for (const [node, table] of this.#tables) {
-      const open = (table ?? []).filter(({ state }) => !isSettled(state));
-      if (!open.every((neighbor) => this.#isDouble(node, neighbor))) return false;
-    }
-    const settled = this.#adjacencies(isSettled);
-    if ([...this.#everComplete].some((adjacency) => !settled.has(adjacency))) return false;
-    for (const speakers of this.#speakers.values()) {
-      const ends = [...speakers.values()];
-      if (new Set(ends.map((end) => end.node)).size < 2) continue;
-      if (!ends.every((end) => this.#hasFull(end))) return false;
-    }
-    return true;
+  /** Complete: nobody on the way up; nobody missing who was complete before; every end that talks to another has a Full one. */
+  #shareOf(node: string): Share | null {
+    const table = this.#tables.get(node);
+    if (table == null) return null;
+    const up = [...this.#adjacencies(node, (state) => state === 'full')];
+    const ever = new Set([...(this.#everComplete.get(node) ?? []), ...up]);
+    this.#everComplete.set(node, ever);
+    const settled = this.#adjacencies(node, isSettled);
+    const hasFull = (name: string): boolean =>
+      table.some((row) => row.interface === name && row.state === 'full');
+    const isComplete =
+      table.every((row) => isSettled(row.state) || this.#isDouble(node, row)) &&
+      [...ever].every((adjacency) => settled.has(adjacency)) &&
+      [...(this.#talking.get(node) ?? [])].every(hasFull);
+    return { up, isComplete };
   }
 
   /**
@@ -287,17 +303,14 @@ export class OspfReducer {
         this.#placesOf(node, each.interface).some((place) => places.includes(place)),
     );
   }
-
-  #hasFull(end: TopologyEndpoint): boolean {
-    const table = this.#tables.get(end.node) ?? [];
-    return table.some((n) => n.interface === end.interface && n.state === 'full');
-  }
 }
 
 type Table = readonly OspfNeighbor[] | null | undefined;
 
 function isSameTable(a: Table, b: Table): boolean {
-  return a === b || JSON.stringify(a) === JSON.stringify(b);
+  const text = (table: Table): string =>
+    JSON.stringify(table, ['routerId', 'address', 'interface', 'localAddress', 'state']);
+  return text(a) === text(b);
 }
 
 /** Full, or 2-Way: two routers that are neither DR nor BDR stay there (RFC 2328 10.4). */

@@ -3,6 +3,7 @@ import { frrNodes, refuseFrrNodes } from '../ask/frr-nodes.ts';
 import { joinedPairs } from '../lab-view.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names, poll } from '../parameters.ts';
+import { LOGGED } from '../session-signals.ts';
 import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 
@@ -27,7 +28,7 @@ export const NEIGHBOR_STATES = [
 ] as const;
 export type NeighborState = (typeof NEIGHBOR_STATES)[number];
 
-/** OSPF neighbours as each daemon sees them (its vty socket), and hellos as the wires deliver them. */
+/** OSPF neighbours as each daemon sees them (its live log), and hellos as the wires deliver them. */
 export const ospf: ObserverKind<OspfParams> = {
   name: 'ospf',
   about: 'OSPF adjacencies by the daemons themselves, and hellos on the wires',
@@ -41,17 +42,16 @@ export const ospf: ObserverKind<OspfParams> = {
   }),
   example: 'core: { ospf: { poll: 1s } }',
   signals(id, params, topology) {
-    const polled = { resolutionNs: params.poll, unit: '' } as const;
     const all: SignalSpec[] = [
       {
-        ...polled,
+        ...LOGGED,
         path: `${id}.neighbors`,
         valueType: 'count',
         unit: 'adjacencies',
         about: 'adjacencies that are Full at both ends (at one, where the other is not watched)',
       },
       {
-        ...polled,
+        ...LOGGED,
         path: `${id}.full`,
         valueType: 'boolean',
         about: 'every adjacency that hellos announce, or that was Full before, is Full',
@@ -60,7 +60,7 @@ export const ospf: ObserverKind<OspfParams> = {
     for (const [from, to] of joinedPairs(frrNodes(params.nodes, topology), topology)) {
       const path = instance(`${id}.state`, from, to);
       const about = `state of neighbour ${to} as ${from} sees it`;
-      all.push({ ...polled, path, valueType: 'state', states: NEIGHBOR_STATES, about });
+      all.push({ ...LOGGED, path, valueType: 'state', states: NEIGHBOR_STATES, about });
       all.push({
         path: instance(`${id}.hello-gap`, from, to),
         about: `time between the last two hellos of ${to} that were delivered to ${from}; longer while none comes`,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { BgpReducer, parseBgpSessions } from '../../../../src/observe/bgp/bgp-reducer.ts';
+import { BgpReducer } from '../../../../src/observe/bgp/bgp-reducer.ts';
 import { bgp } from '../../../../src/observe/bgp/bgp.ts';
+import { parseBgpSessions } from '../../../../src/observe/bgp/frr-bgp.ts';
 import { addressSeen, Board, lab, S } from '../two-site-lab.ts';
 
 /** FRR 8.4.4 and 10.3, shortened: both answer with these keys */

@@ -44,6 +44,7 @@ describe('parseOspfNeighbors', () => {
         interface: 'eth1',
         localAddress: '10.0.12.1',
         state: 'full',
+        uptimeNs: 17_168_000_000,
       },
     ]);
   });

@@ -1,0 +1,275 @@
+import { existsSync } from 'node:fs';
+import { skewFile } from '../../fault/clock-skew/clock-skew.ts';
+import type { StampConverter } from '../../host/clock.ts';
+import { SeqpacketReader } from '../../host/unix-socket.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import type { RoutingStep, RoutingTimers } from '../../record/routing-events.ts';
+import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import type { Answer } from './daemon-session.ts';
+import { isKnownRelease, type FrrDialect, type NeighborRow } from './frr-dialect.ts';
+import { decodeLogLine, openLiveLog } from './frr-log-run.ts';
+import { StepReader } from './frr-steps.ts';
+import { FrrTable } from './frr-table.ts';
+import { FrrVty, vtyPath } from './frr-vty-run.ts';
+import { PATIENCE_POLLS } from './polling-run.ts';
+
+export interface FrrDaemonContext {
+  readonly stamps: StampConverter;
+  /** false in a lab that outlives the run, where debugs would stay on */
+  readonly mayDebug: boolean;
+  now(): number;
+  emit(event: RoutingStep | RoutingTimers): void;
+  onTable(table: Answer<readonly NeighborRow[]>, sinceNs: number): void;
+  /** Its log cannot be relied on, so changes are only sure to be found by the next poll. */
+  onUnlogged(why: string): void;
+}
+
+/** So many lines at once may have filled the socket. */
+const CROWDED_LINES = 64;
+
+/** The daemon went away in the middle of a conversation. */
+class Disconnected extends Error {}
+
+/** What lasts as long as one process of the daemon. */
+interface Connection {
+  readonly vty: FrrVty;
+  log?: SeqpacketReader;
+  lost: number;
+  heardNs: number;
+  isCrowded: boolean;
+  hasStepDebugs: boolean;
+}
+
+/** Follows one daemon of one node through its restarts. */
+export class FrrDaemon {
+  readonly #node: StartedNode;
+  readonly #dialect: FrrDialect;
+  readonly #context: FrrDaemonContext;
+  readonly #table: FrrTable<NeighborRow> | undefined;
+  readonly #steps: StepReader;
+  #connection: Connection | undefined;
+  #conversation: Promise<void> | undefined;
+  #question: { readonly askedNs: number; polls: number } | undefined;
+  #wantsSteps = false;
+  #isTableDue = false;
+  #timersDue: 'no' | 'at-poll' | 'now' = 'no';
+  #toldTimers: ReadonlyMap<string, unknown> = new Map();
+
+  constructor(node: StartedNode, dialect: FrrDialect, context: FrrDaemonContext) {
+    this.#node = node;
+    this.#dialect = dialect;
+    this.#context = context;
+    this.#steps = new StepReader(dialect.steps);
+    this.#table =
+      dialect.table &&
+      new FrrTable(dialect.table, {
+        onTable: (table, sinceNs) => context.onTable(table, sinceNs),
+        onDetected: (what, since) => {
+          if (!this.#wantsSteps) return;
+          this.#emitStep({ stage: 'detected', what, since });
+          // sessions negotiate theirs
+          if (this.#timersDue === 'no') this.#timersDue = 'at-poll';
+        },
+      });
+  }
+
+  /** Checks that the daemon still answers and that its table is what its log says, or looks whether it has come back. */
+  poll(hasSocket: () => boolean): void {
+    if (this.#question !== undefined && ++this.#question.polls === PATIENCE_POLLS) {
+      this.#table?.onSilence(this.#question.askedNs);
+    }
+    if (this.#connection === undefined && !hasSocket()) {
+      this.#table?.onDown(this.#context.now());
+      return;
+    }
+    if (this.#timersDue === 'at-poll') this.#timersDue = 'now';
+    this.#isTableDue = true;
+    void this.#converse();
+  }
+
+  /** A new process has opened its socket, and is about to be given its configuration. */
+  onStarted(): void {
+    if (this.#connection !== undefined) return;
+    this.#table?.onDown(this.#context.now());
+    void this.#converse();
+  }
+
+  /** From now on steps and timers are emitted. Resolves when the daemon logs them. */
+  async startSteps(): Promise<void> {
+    this.#wantsSteps = true;
+    this.#timersDue = 'now';
+    if (this.#connection !== undefined) await this.#converse();
+  }
+
+  stop(): void {
+    this.#disconnect();
+    const question = this.#question;
+    if (question !== undefined && question.polls > 0) this.#table?.onSilence(question.askedNs);
+    else this.#table?.settle();
+  }
+
+  /** Asks all that is due, one question at a time. */
+  #converse(): Promise<void> {
+    this.#conversation ??= this.#askWhatIsDue();
+    return this.#conversation;
+  }
+
+  async #askWhatIsDue(): Promise<void> {
+    try {
+      const connection = await (this.#connection ?? this.#connect());
+      for (let due = this.#next(connection); due; due = this.#next(connection)) await due;
+    } catch (error) {
+      if (!(error instanceof Disconnected)) throw error;
+    } finally {
+      this.#conversation = undefined;
+    }
+  }
+
+  #next(connection: Connection): Promise<unknown> | undefined {
+    if (connection.isCrowded) {
+      connection.isCrowded = false;
+      // only the next line tells whether any were dropped
+      return this.#ask(connection, 'logmsg debugging chaos checks for lost lines');
+    }
+    if (this.#wantsSteps && connection.log !== undefined && !connection.hasStepDebugs) {
+      connection.hasStepDebugs = true;
+      return this.#give(connection, this.#dialect.stepDebugs);
+    }
+    const [table, command] = [this.#table, this.#dialect.table?.command];
+    if (table && command !== undefined && (this.#isTableDue || table.needsAnswer)) {
+      return this.#askTable(connection, table, command);
+    }
+    return this.#timersDue === 'now' ? this.#askTimers(connection) : undefined;
+  }
+
+  async #connect(): Promise<Connection> {
+    const path = vtyPath(this.#node, this.#dialect.daemon);
+    const connection: Connection = {
+      vty: new FrrVty(() => path),
+      lost: 0,
+      heardNs: this.#context.now(),
+      isCrowded: false,
+      hasStepDebugs: false,
+    };
+    this.#connection = connection;
+    await this.#ask(connection, 'enable');
+    const whyUnlogged = this.#context.mayDebug
+      ? await this.#listen(connection, path)
+      : 'the lab was already running, so its debugs are left alone';
+    if (this.#table !== undefined) this.#table.isLogged = whyUnlogged === undefined;
+    if (whyUnlogged !== undefined) this.#context.onUnlogged(whyUnlogged);
+    this.#isTableDue = true;
+    if (this.#wantsSteps && this.#timersDue === 'no') this.#timersDue = 'at-poll';
+    return connection;
+  }
+
+  /** Opens the live log. Says why it cannot be relied on, if so. */
+  async #listen(connection: Connection, path: string): Promise<string | undefined> {
+    const fd = await this.#awaited(openLiveLog(path, () => this.#connection === connection));
+    if (fd !== null) {
+      connection.log = new SeqpacketReader(
+        fd,
+        (packets) => this.#hear(connection, packets),
+        () => this.#onGone(connection),
+      );
+      await this.#give(connection, this.#dialect.table?.debugs ?? []);
+    }
+    const [version = '?'] = /\d+\.\d+/.exec(await this.#ask(connection, 'show version')) ?? [];
+    if (fd === null) return `FRR ${version} has no live log`;
+    return isKnownRelease(version) ? undefined : `the log of FRR ${version} is not known`;
+  }
+
+  async #askTable(
+    connection: Connection,
+    table: FrrTable<NeighborRow>,
+    command: string,
+  ): Promise<void> {
+    this.#isTableDue = false;
+    table.onAsked(this.#context.now());
+    const text = await this.#ask(connection, command);
+    connection.log?.drain();
+    if (connection.isCrowded) this.#isTableDue = true;
+    else table.onAnswer(text, this.#context.now());
+  }
+
+  async #askTimers(connection: Connection): Promise<void> {
+    this.#timersDue = 'no';
+    const timers = new Map<string, RoutingTimers['timers'][number]>();
+    for (const [command, rules] of Object.entries(this.#dialect.timers)) {
+      const answer = await this.#ask(connection, command);
+      for (const rule of rules) {
+        const { name } = rule;
+        for (const valueNs of rule.readNs(answer))
+          timers.set(`${name} ${valueNs}`, { name, valueNs });
+      }
+    }
+    // an interface that is down shows no timers, which is no news
+    if ([...timers.keys()].every((key) => this.#toldTimers.has(key))) return;
+    this.#toldTimers = timers;
+    this.#context.emit({ type: 'routing-timers', ...this.#source, timers: [...timers.values()] });
+  }
+
+  async #give(connection: Connection, commands: readonly string[]): Promise<void> {
+    for (const command of commands) await this.#ask(connection, command);
+  }
+
+  async #ask(connection: Connection, command: string): Promise<string> {
+    const isOpen = (): boolean => this.#connection === connection;
+    const answer = isOpen() ? await this.#awaited(connection.vty.query(command)) : null;
+    if (answer !== null && isOpen()) return answer.text;
+    this.#onGone(connection);
+    throw new Disconnected();
+  }
+
+  async #awaited<T>(answer: Promise<T>): Promise<T> {
+    this.#question = { askedNs: this.#context.now(), polls: 0 };
+    const value = await answer;
+    this.#question = undefined;
+    return value;
+  }
+
+  #hear(connection: Connection, packets: readonly Buffer[]): void {
+    const nowNs = this.#context.now();
+    const lines = packets.flatMap((packet) => decodeLogLine(packet, this.#context.stamps) ?? []);
+    const isBehind = nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#isSkewed();
+    for (const { tNs: stampNs, lost, text } of lines) {
+      const tNs = isBehind ? nowNs : Math.min(stampNs, nowNs);
+      if (lost > connection.lost) this.#table?.onLoss(connection.heardNs);
+      connection.lost = Math.max(connection.lost, lost);
+      connection.heardNs = tNs;
+      this.#table?.onLine(text, tNs);
+      const step = this.#wantsSteps ? this.#steps.read(text, tNs) : undefined;
+      if (step !== undefined) this.#emitStep(step);
+    }
+    if (this.#table === undefined) return;
+    if (lines.length >= CROWDED_LINES) connection.isCrowded = true;
+    if (connection.isCrowded || this.#table.needsAnswer) void this.#converse();
+  }
+
+  /** Under the fault clock-skew its stamps are wrong, and lines are dated on arrival. */
+  #isSkewed(): boolean {
+    return existsSync(`/proc/${String(this.#node.initPid)}/root${skewFile(this.#dialect.daemon)}`);
+  }
+
+  get #source(): Pick<RoutingStep, 'node' | 'protocol'> {
+    return { node: this.#node.name, protocol: this.#dialect.protocol };
+  }
+
+  #emitStep(step: Pick<RoutingStep, 'stage' | 'what' | 'since'>): void {
+    this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
+  }
+
+  #onGone(connection: Connection): void {
+    if (this.#connection !== connection) return;
+    this.#disconnect();
+    this.#table?.onDown(this.#context.now());
+  }
+
+  #disconnect(): void {
+    const connection = this.#connection;
+    connection?.log?.drain();
+    this.#connection = undefined;
+    connection?.log?.close();
+    connection?.vty.close();
+  }
+}

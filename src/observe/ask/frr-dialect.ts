@@ -1,0 +1,106 @@
+import type { RoutingProtocol, RoutingStage } from '../../record/routing-events.ts';
+import { isMap } from '../../scenario/is-map.ts';
+import { jsonOf } from './json.ts';
+
+/** How one daemon of FRR is made to talk, and what its words mean. */
+export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
+  readonly daemon: string;
+  readonly protocol: RoutingProtocol;
+  /** absent: it has no neighbours */
+  readonly table?: TableDialect<Row>;
+  /** These write a line for each route or LSA, so they stay off until the lab has come up. */
+  readonly stepDebugs: readonly string[];
+  readonly steps: readonly StepRule[];
+  /** by the command whose answer has them */
+  readonly timers: Readonly<Record<string, readonly TimerRule[]>>;
+}
+
+/** A neighbour or session in the table of a daemon. */
+export interface NeighborRow {
+  readonly state: string;
+  /** why it last went down, in words */
+  readonly reason?: string | undefined;
+}
+
+export interface TableDialect<Row extends NeighborRow> {
+  readonly debugs: readonly string[];
+  readonly command: string;
+  /** the state of a neighbour that is fully up */
+  readonly up: Row['state'];
+  /** undefined: this is no such answer */
+  parse(text: string): readonly Row[] | undefined;
+  /** as the log names the row */
+  keyOf(row: Row): string;
+  /** as people do: 'neighbour 10.0.0.2 on eth1' */
+  nameOf(row: Row): string;
+  /** A reader for the lines of one log, in order. */
+  reader(): (line: string, tNs: number) => Change<Row> | undefined;
+  /** For daemons whose lines say more than the next state: completes `row`, which is in that state already. */
+  moved?(row: Row, before: Row | undefined, change: Change<Row>): Row;
+  /** Adds to a row of an answer what only the log tells. */
+  merged?(row: Row, before: Row): Row;
+  /** Does a row prove that it has been up for all of the last `forNs`, since it was `before`? */
+  isUnbroken?(row: Row, before: Row, forNs: number): boolean;
+}
+
+/** What a line of the log says about the table. */
+export interface Change<Row extends NeighborRow> {
+  /** absent: the line does not say of which row, and only the next answer does */
+  readonly key?: string;
+  readonly from?: Row['state'];
+  /** 'none': the row is gone */
+  readonly to: Row['state'] | 'none';
+  readonly reason?: string | undefined;
+}
+
+export interface StepRule {
+  readonly stage: RoutingStage;
+  readonly line: RegExp;
+  what(match: RegExpExecArray): string;
+  /** of a line that is written when the step is over */
+  tookNs?(match: RegExpExecArray): number;
+}
+
+export interface TimerRule {
+  readonly name: string;
+  readNs(answer: string): readonly number[];
+}
+
+export const MS = 1e6;
+export const SECONDS = 1e9;
+
+/** A timer whose values are the products of the groups of a global pattern. */
+export function textTimer(name: string, pattern: RegExp, unitNs: number): TimerRule {
+  const readNs = (answer: string): readonly number[] =>
+    [...answer.matchAll(pattern)].map(([, ...factors]) =>
+      factors.reduce((product, factor) => product * Number(factor), unitNs),
+    );
+  return { name, readNs };
+}
+
+/** A timer that is a member of a JSON answer, at any depth; objects that `counts` refuses are passed over. */
+export function jsonTimer(
+  name: string,
+  member: string,
+  unitNs: number,
+  counts: (owner: Readonly<Record<string, unknown>>) => boolean = () => true,
+): TimerRule {
+  const find = (json: unknown): readonly number[] => {
+    if (!isMap(json)) return Array.isArray(json) ? json.flatMap(find) : [];
+    const value = json[member];
+    if (typeof value !== 'number') return Object.values(json).flatMap(find);
+    return counts(json) ? [value * unitNs] : [];
+  };
+  return { name, readNs: (answer) => find(jsonOf(answer)) };
+}
+
+/** How long a queue of `show work-queues` waits for more work before it runs. */
+export function queueTimer(name: string, queue: string): TimerRule {
+  return textTimer(name, new RegExp(`^. +\\d+ +(\\d+)(?: +\\d+){6} ${queue}`, 'gm'), MS);
+}
+
+/** Dialects are tested with FRR 8.4 and 10.3, and trusted for the releases between. */
+export function isKnownRelease(version: string): boolean {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  return (major === 8 && minor >= 4) || major === 9 || (major === 10 && minor <= 3);
+}

@@ -1,0 +1,216 @@
+import { readdirSync } from 'node:fs';
+import { ifThere } from '../../host/absent.ts';
+import { monotonicNs, StampConverter } from '../../host/clock.ts';
+import type { StartedLab, StartedNode } from '../../lab/lab.ts';
+import { bfdd } from '../bfd/frr-bfd.ts';
+import { bgpd } from '../bgp/frr-bgp.ts';
+import { isisd } from '../isis/frr-isis.ts';
+import { ROUTING_RESOLUTION_NS } from '../lateness.ts';
+import { ospf6d, ospfd } from '../ospf/frr-ospf.ts';
+import { DEFAULT_POLL_NS } from '../parameters.ts';
+import type { Watch, WatchContext } from '../watch.ts';
+import type { Answer } from './daemon-session.ts';
+import { FrrDaemon } from './frr-daemon-run.ts';
+import type { FrrDialect, NeighborRow } from './frr-dialect.ts';
+import { vtyDirectory } from './frr-vty-run.ts';
+import { zebra } from './frr-zebra.ts';
+import type { AnswerReducer } from './polling-run.ts';
+
+export interface FrrListening<Row extends NeighborRow> {
+  readonly nodes: readonly string[];
+  readonly dialect: FrrDialect<Row>;
+  readonly pollNs: number;
+  /** gets the whole table at each change, with the daemon's stamp as `sinceNs`, and again at each poll */
+  readonly reducer: AnswerReducer<readonly Row[]>;
+}
+
+/** Has the events `routing-step` and `routing-timers` of these nodes emitted, once however many observers ask. */
+export function followFrr(nodes: readonly string[], context: WatchContext): Watch {
+  const client = clientOf(context);
+  for (const node of nodes) client.follow(node);
+  return { stop: () => Promise.resolve(client.stop()) };
+}
+
+/** Follows these nodes, and feeds a reducer with the neighbour table of one of their daemons. */
+export function listenToFrr<Row extends NeighborRow>(
+  { nodes, dialect, pollNs, reducer }: FrrListening<Row>,
+  context: WatchContext,
+): Watch {
+  const listener = { pollNs, reducer, context, isWarned: false };
+  for (const node of nodes) clientOf(context).listen(node, dialect.daemon, listener);
+  return followFrr(nodes, context);
+}
+
+const DIALECTS: readonly FrrDialect[] = [zebra, ospfd, ospf6d, isisd, bgpd, bfdd];
+/** Tables of different daemons arrive out of order. They wait this long, and are handed on in the order of their stamps. */
+const REORDER_NS = 2 * ROUTING_RESOLUTION_NS;
+/** The timeline waits no longer for a daemon that stands still. */
+const START_WITHIN_MS = 5000;
+
+interface Listener {
+  readonly pollNs: number;
+  readonly reducer: AnswerReducer<readonly NeighborRow[]>;
+  readonly context: WatchContext;
+  isWarned: boolean;
+}
+
+interface Followed {
+  readonly node: string;
+  readonly daemon: FrrDaemon;
+  readonly listeners: Listener[];
+  whyUnlogged?: string;
+}
+
+interface News {
+  readonly of: Followed;
+  readonly table: Answer<readonly NeighborRow[]>;
+  readonly sinceNs: number;
+}
+
+const clients = new WeakMap<StartedLab, FrrClient>();
+
+function clientOf(context: WatchContext): FrrClient {
+  const client = clients.get(context.lab) ?? new FrrClient(context);
+  clients.set(context.lab, client);
+  return client;
+}
+
+/** The one client of a run. It treats all daemons of a node alike whoever listens, so a second observer costs them nothing. */
+class FrrClient {
+  readonly #context: WatchContext;
+  readonly #stamps: StampConverter;
+  /** by node and daemon */
+  readonly #followed = new Map<string, ReadonlyMap<string, Followed>>();
+  readonly #periodsNs = new Set<number>();
+  readonly #news: News[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(context: WatchContext) {
+    this.#context = context;
+    // a delay between the two readings can only add to their difference
+    const origins = Array.from({ length: 4 }, () => -context.room.now() + monotonicNs());
+    this.#stamps = new StampConverter(Math.min(...origins));
+    this.#pollEvery(DEFAULT_POLL_NS);
+    context.beforeTimeline(() => this.#startSteps());
+    context.onLabEvent((event) => {
+      if (event.type !== 'service-started' || this.#isStopped) return;
+      this.#followed.get(event.node)?.get(event.service)?.daemon.onStarted();
+    });
+  }
+
+  follow(name: string): void {
+    if (this.#followed.has(name)) return;
+    const node = this.#context.lab.node(name);
+    const daemons = DIALECTS.map((each) => [each.daemon, this.#newDaemon(node, each)] as const);
+    this.#followed.set(name, new Map(daemons));
+  }
+
+  listen(node: string, daemon: string, listener: Listener): void {
+    this.follow(node);
+    this.#followed.get(node)?.get(daemon)?.listeners.push(listener);
+    this.#pollEvery(listener.pollNs);
+  }
+
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    for (const daemon of this.#daemons) daemon.stop();
+    clearTimeout(this.#timer);
+    this.#handOn(Infinity);
+  }
+
+  get #daemons(): readonly FrrDaemon[] {
+    return [...this.#followed.values()].flatMap((ofNode) =>
+      [...ofNode.values()].map(({ daemon }) => daemon),
+    );
+  }
+
+  #newDaemon(node: StartedNode, dialect: FrrDialect): Followed {
+    const { room, lab } = this.#context;
+    const daemon = new FrrDaemon(node, dialect, {
+      stamps: this.#stamps,
+      mayDebug: lab.topology.attached === undefined,
+      now: () => room.now(),
+      emit: (event) => this.#context.emit(room.now(), event),
+      onTable: (table, sinceNs) => {
+        if (followed.listeners.length === 0) return;
+        this.#news.push({ of: followed, table, sinceNs });
+        this.#handOnLater();
+      },
+      onUnlogged: (why) => {
+        followed.whyUnlogged = why;
+      },
+    });
+    const followed: Followed = { node: node.name, daemon, listeners: [] };
+    return followed;
+  }
+
+  #pollEvery(periodNs: number): void {
+    if (this.#periodsNs.has(periodNs)) return;
+    this.#periodsNs.add(periodNs);
+    const poll = (): void => {
+      this.#stamps.synchronise();
+      this.#poll(({ listeners }) => periodOf(listeners) === periodNs);
+    };
+    this.#context.every(periodNs, poll, this.#context.room.now());
+  }
+
+  #poll(isDue: (followed: Followed) => boolean): void {
+    if (this.#isStopped) return;
+    for (const [node, daemons] of this.#followed) {
+      let files: readonly string[] | undefined;
+      const list = (): readonly string[] =>
+        (files ??= ifThere([], () => readdirSync(vtyDirectory(this.#context.lab.node(node)))));
+      for (const [name, followed] of daemons) {
+        if (isDue(followed)) followed.daemon.poll(() => list().includes(`${name}.vty`));
+      }
+    }
+  }
+
+  async #startSteps(): Promise<void> {
+    // a lab may be ready before the first poll
+    this.#poll(() => true);
+    let timer: NodeJS.Timeout | undefined;
+    await Promise.race([
+      Promise.all(this.#daemons.map((daemon) => daemon.startSteps())),
+      new Promise((resolve) => (timer = setTimeout(resolve, START_WITHIN_MS))),
+    ]);
+    clearTimeout(timer);
+  }
+
+  #handOnLater(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.#handOn(this.#context.room.now() - ROUTING_RESOLUTION_NS);
+      if (this.#news.length > 0) this.#handOnLater();
+    }, REORDER_NS / 1e6);
+  }
+
+  #handOn(upToNs: number): void {
+    const nowNs = this.#context.room.now();
+    this.#news.sort((a, b) => a.sinceNs - b.sinceNs);
+    const due = this.#news.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
+    for (const { of, table, sinceNs } of this.#news.splice(0, due)) {
+      for (const listener of of.listeners) {
+        if (of.whyUnlogged !== undefined) warn(listener, of.node, of.whyUnlogged);
+        listener.reducer.onAnswer(of.node, table, nowNs, sinceNs);
+      }
+    }
+  }
+}
+
+function periodOf(listeners: readonly Listener[]): number {
+  return listeners.length === 0
+    ? DEFAULT_POLL_NS
+    : Math.min(...listeners.map(({ pollNs }) => pollNs));
+}
+
+function warn(listener: Listener, node: string, why: string): void {
+  if (listener.isWarned) return;
+  listener.isWarned = true;
+  const { context, pollNs } = listener;
+  context.limitResolution(pollNs);
+  const message = `${context.id}: times are only as exact as \`poll\`: ${why}`;
+  context.emit(context.room.now(), { type: 'notice', node, message });
+}

@@ -1,0 +1,188 @@
+import { groupBy } from '../../group-by.ts';
+import { ROUTING_RESOLUTION_NS } from '../lateness.ts';
+import type { Answer } from './daemon-session.ts';
+import type { Change, NeighborRow, TableDialect } from './frr-dialect.ts';
+
+export interface TableListener<Row> {
+  /** in order of time */
+  onTable(table: Answer<readonly Row[]>, sinceNs: number): void;
+  /** A neighbour went or came fully up, at a moment that the daemon has stamped. */
+  onDetected(what: string, sinceNs: number): void;
+}
+
+type Stamped<Row extends NeighborRow> = Change<Row> & { readonly tNs: number };
+
+/**
+ * The history of one daemon's neighbour table. Lines of its log say when something changed; the answer that follows them
+ * supplies what lines leave out, and checks them. Where the two disagree, the table was unknown.
+ */
+export class FrrTable<Row extends NeighborRow> {
+  readonly #dialect: TableDialect<Row>;
+  readonly #listener: TableListener<Row>;
+  readonly #read: (line: string, tNs: number) => Change<Row> | undefined;
+  #rows: readonly Row[] = [];
+  /** logged before the open question, and since */
+  #covered: Stamped<Row>[] = [];
+  #fresh: Stamped<Row>[] = [];
+  /** Changes that name no row wait for an answer that nothing overtook. */
+  #unplaced: Stamped<Row>[] = [];
+  #askedNs = 0;
+  #toldNs = -Infinity;
+  #isKnown = false;
+  #lostSinceNs: number | undefined;
+  #isDoubted = false;
+  /** false: changes are found by asking, and dated when they are found */
+  isLogged = true;
+
+  constructor(dialect: TableDialect<Row>, listener: TableListener<Row>) {
+    this.#dialect = dialect;
+    this.#listener = listener;
+    this.#read = dialect.reader();
+  }
+
+  get needsAnswer(): boolean {
+    return this.#fresh.length > 0 || this.#isDoubted || this.#lostSinceNs !== undefined;
+  }
+
+  onLine(line: string, tNs: number): void {
+    const change = this.#read(line, tNs);
+    if (change !== undefined) this.#fresh.push({ ...change, tNs });
+  }
+
+  /** Lines are missing after the one of `sinceNs`. */
+  onLoss(sinceNs: number): void {
+    this.#lostSinceNs ??= Math.max(sinceNs, this.#toldNs);
+  }
+
+  onAsked(tNs: number): void {
+    this.#askedNs = tNs;
+    this.#covered.push(...this.#fresh.splice(0));
+  }
+
+  /** All lines that have arrived by now must have been given to `onLine`. */
+  onAnswer(text: string, tNs: number): void {
+    const answer = this.#dialect.parse(text);
+    if (answer === undefined) return this.onSilence(this.#askedNs);
+    this.#bridgeLoss(answer, tNs);
+    this.#replay(this.#covered.splice(0), answer);
+    // the answer may be older or newer than these lines
+    if (this.#fresh.length > 0) return;
+    const unplaced = this.#unplaced.filter((change) => this.#isMajor(change));
+    const isSurprise = this.isLogged && unplaced.length === 0 && !this.#hasSameUp(answer);
+    // a daemon flushes its log when it next waits, which may be just after it has answered
+    this.#isDoubted = isSurprise && this.#isKnown && !this.#isDoubted;
+    if (this.#isDoubted) return;
+    const [first, last] = [unplaced[0], unplaced.at(-1) ?? this.#unplaced.at(-1)];
+    this.#unplaced = [];
+    if (isSurprise) this.#forget(this.#toldNs);
+    else if (first && last && last.tNs - first.tNs > ROUTING_RESOLUTION_NS) this.#forget(first.tNs);
+    const rows = this.#merged(answer);
+    if (!this.#isKnown) return this.#tell(rows, tNs);
+    if (first !== undefined) this.#detect(rows, first);
+    this.#tell(rows, last?.tNs ?? this.#askedNs);
+  }
+
+  /** The daemon has not answered a question of `sinceNs`. */
+  onSilence(sinceNs: number): void {
+    this.settle();
+    this.#tell(null, sinceNs);
+  }
+
+  onDown(tNs: number): void {
+    this.settle();
+    this.#rows = [];
+    this.#tell('down', tNs);
+  }
+
+  /** No answer will come: tells what the lines alone say. */
+  settle(): void {
+    if (this.#isDoubted) this.#forget(this.#toldNs);
+    if (this.#lostSinceNs !== undefined) this.#forget(this.#lostSinceNs);
+    this.#replay([...this.#covered.splice(0), ...this.#fresh.splice(0)], []);
+    const unplaced = this.#unplaced.splice(0).find((change) => this.#isMajor(change));
+    if (unplaced !== undefined) this.#forget(unplaced.tNs);
+    this.#isDoubted = false;
+    this.#lostSinceNs = undefined;
+  }
+
+  /** Lost lines do no harm if the answer proves that no neighbour came or went meanwhile. */
+  #bridgeLoss(answer: readonly Row[], tNs: number): void {
+    const sinceNs = this.#lostSinceNs;
+    if (sinceNs === undefined) return;
+    this.#lostSinceNs = undefined;
+    const earlier = this.#covered.filter((change) => change.tNs <= sinceNs);
+    this.#replay(this.#covered.splice(0, earlier.length), answer);
+    const before = this.#upRows(this.#rows);
+    const forNs = tNs - sinceNs - ROUTING_RESOLUTION_NS;
+    const isUnbroken = ([key, row]: readonly [string, Row]): boolean =>
+      forNs <= 0 || this.#dialect.isUnbroken?.(row, before.get(key)!, forNs) === true;
+    if (!this.#hasSameUp(answer) || ![...this.#upRows(answer)].every(isUnbroken)) {
+      this.#forget(sinceNs);
+    }
+  }
+
+  #replay(changes: readonly Stamped<Row>[], answer: readonly Row[]): void {
+    if (!this.#isKnown) return;
+    for (const change of changes) {
+      const isNamed = (row: Row): boolean => this.#dialect.keyOf(row) === change.key;
+      const [before, ...twinsBefore] = this.#rows.filter(isNamed);
+      const [after, ...twinsAfter] = answer.filter(isNamed);
+      const details = after ?? before;
+      if (details === undefined || twinsBefore.length + twinsAfter.length > 0) {
+        this.#unplaced.push(change);
+        continue;
+      }
+      const rows = this.#rows.filter((row) => row !== before);
+      if (change.to !== 'none') {
+        const row = { ...details, state: change.to, reason: change.reason };
+        rows.push(this.#dialect.moved?.(row, before, change) ?? row);
+      }
+      this.#detect(rows, change);
+      this.#tell(rows, change.tNs);
+    }
+  }
+
+  #merged(answer: readonly Row[]): readonly Row[] {
+    if (!this.#isKnown || !this.isLogged) return answer;
+    const known = groupBy(this.#rows, (row) => this.#dialect.keyOf(row));
+    return answer.map((row) => {
+      const [before, twin] = known.get(this.#dialect.keyOf(row)) ?? [];
+      return before && !twin ? (this.#dialect.merged?.(row, before) ?? row) : row;
+    });
+  }
+
+  #detect(rows: readonly Row[], { tNs, reason }: Stamped<Row>): void {
+    const [before, after] = [this.#upRows(this.#rows), this.#upRows(rows)];
+    const tell = (row: Row, what: string): void => {
+      this.#listener.onDetected(`${this.#dialect.nameOf(row)} ${what}`, tNs);
+    };
+    const went = reason === undefined ? 'went down' : `went down: ${reason}`;
+    for (const [key, row] of before) if (!after.has(key)) tell(row, went);
+    for (const [key, row] of after) if (!before.has(key)) tell(row, 'came up');
+  }
+
+  #isMajor({ from, to }: Change<Row>): boolean {
+    return from === this.#dialect.up || to === this.#dialect.up;
+  }
+
+  #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
+    const up = rows.filter(({ state }) => state === this.#dialect.up);
+    return new Map(up.map((row) => [this.#dialect.keyOf(row), row]));
+  }
+
+  #hasSameUp(answer: readonly Row[]): boolean {
+    const [before, after] = [this.#upRows(this.#rows), this.#upRows(answer)];
+    return before.size === after.size && [...before.keys()].every((key) => after.has(key));
+  }
+
+  #forget(sinceNs: number): void {
+    if (this.#isKnown) this.#tell(null, sinceNs);
+  }
+
+  #tell(table: Answer<readonly Row[]>, sinceNs: number): void {
+    this.#isKnown = table !== null;
+    if (table !== null && table !== 'down') this.#rows = table;
+    this.#toldNs = Math.max(this.#toldNs, sinceNs);
+    this.#listener.onTable(table, this.#toldNs);
+  }
+}

@@ -1,0 +1,17 @@
+import { queueTimer, type FrrDialect } from './frr-dialect.ts';
+
+export const zebra: FrrDialect = {
+  daemon: 'zebra',
+  protocol: 'zebra',
+  // Any packet debug names each message that comes in; `recv` would add several lines for each route.
+  stepDebugs: ['debug zebra packet send'],
+  steps: [
+    {
+      stage: 'in-zebra',
+      line: /^zebra message\[ZEBRA_(ROUTE|REMOTE_MACIP|REMOTE_VTEP)_(ADD|DEL)/,
+      what: ([, thing, act]) =>
+        `${thing === 'ROUTE' ? 'a route' : 'an EVPN route'} was ${act === 'ADD' ? 'handed to' : 'withdrawn from'} zebra`,
+    },
+  ],
+  timers: { 'show work-queues': [queueTimer('route queue', 'route_node processing')] },
+};

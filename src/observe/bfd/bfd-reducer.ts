@@ -1,0 +1,51 @@
+import { familyOf } from '../../ip-address.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { frrNodes } from '../ask/frr-nodes.ts';
+import { Peers } from '../peers.ts';
+import type { AddressSeen, SetSignal } from '../seen.ts';
+import { SessionReducer, type Session } from '../session-reducer.ts';
+import { BFD_STATES, bfdPairs, type BfdParams, type BfdState, type Diagnostic } from './bfd.ts';
+
+export interface BfdSession extends Session {
+  /** its address */
+  readonly neighbor: string;
+  /** '' where it is bound to none */
+  readonly interface: string;
+  readonly state: BfdState;
+  readonly detectionTimeNs: number;
+  /** null: the daemon does not tell it */
+  readonly diagnostic: Diagnostic | null;
+}
+
+/** Sessions as each daemon tells them, and addresses, in; the signals of bfd.ts out. */
+export class BfdReducer extends SessionReducer<BfdSession> {
+  readonly #peers: Peers;
+
+  constructor(id: string, params: BfdParams, topology: Topology, set: SetSignal) {
+    const peers = new Peers(topology);
+    super(
+      id,
+      {
+        nodes: frrNodes(params.nodes, topology),
+        pairs: bfdPairs(params, topology),
+        states: BFD_STATES,
+        signals: { count: 'sessions', all: 'up' },
+        isConfigured: false,
+        peerOf: (node, row) => peers.ownerOf(node, row.neighbor, row.interface),
+        // not every daemon tells discriminators, and only one end may name an interface
+        sharedId: (_node, { neighbor }) => familyOf(neighbor),
+        details: {
+          diagnostic: (_up, last) => (last?.row === undefined ? 'none' : last.row.diagnostic),
+          'detection-time': (up) =>
+            up.length === 0 ? null : Math.max(...up.map((row) => row.detectionTimeNs)),
+        },
+      },
+      set,
+    );
+    this.#peers = peers;
+  }
+
+  onAddress(seen: AddressSeen): void {
+    this.#peers.onAddress(seen);
+  }
+}

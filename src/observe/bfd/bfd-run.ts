@@ -1,0 +1,19 @@
+import { listenToFrr } from '../ask/frr-live-run.ts';
+import { frrNodes } from '../ask/frr-nodes.ts';
+import type { StartWatch } from '../watch.ts';
+import { BfdReducer } from './bfd-reducer.ts';
+import type { BfdParams } from './bfd.ts';
+import { bfdd } from './frr-bfd.ts';
+
+export const startBfd: StartWatch<BfdParams> = (params, context) => {
+  const { topology } = context.lab;
+  const reducer = new BfdReducer(context.id, params, topology, context.set);
+  const nodes = frrNodes(params.nodes, topology);
+  return {
+    ...listenToFrr({ nodes, dialect: bfdd, pollNs: params.poll, reducer }, context),
+    onReport(report) {
+      if (report.type === 'address') reducer.onAddress(report);
+    },
+    explain: () => reducer.missing(),
+  };
+};

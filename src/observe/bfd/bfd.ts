@@ -1,0 +1,89 @@
+import { z } from 'zod';
+import type { Topology } from '../../lab/topology.ts';
+import { frrNodes, refuseFrrNodes } from '../ask/frr-nodes.ts';
+import type { ObserverKind, SignalSpec } from '../observer.ts';
+import { names, poll } from '../parameters.ts';
+import { sessionPairs } from '../peers.ts';
+import { LOGGED, pairSignals } from '../session-signals.ts';
+import { shownOfNeighbours } from '../shown.ts';
+import { instance } from '../signal-path.ts';
+
+export interface BfdParams {
+  readonly nodes?: readonly string[] | undefined;
+  /** ns */
+  readonly poll: number;
+}
+
+/** States of RFC 5880 6.2. Init counts as 'down', since bfdd does not log it; 'none': no such session. */
+export const BFD_STATES = ['none', 'admin-down', 'down', 'up'] as const;
+export type BfdState = (typeof BFD_STATES)[number];
+
+/** RFC 5880 4.1; its three codes for a path that is down are one here. */
+const DIAGNOSTICS = [
+  'none',
+  'time-expired',
+  'echo-failed',
+  'neighbor-down',
+  'forwarding-reset',
+  'path-down',
+  'admin-down',
+] as const;
+export type Diagnostic = (typeof DIAGNOSTICS)[number];
+
+export const bfd: ObserverKind<BfdParams> = {
+  name: 'bfd',
+  about: 'BFD sessions, their detection times, and why they went down',
+  schema: z.strictObject({
+    nodes: names.describe(
+      'the routers (default: all that run FRR, with a `state` for those that a network joins)',
+    ),
+    poll: poll('daemon'),
+  }),
+  example: 'fast: { bfd: {} }',
+  signals: (id, params, topology) => [
+    {
+      ...LOGGED,
+      path: `${id}.sessions`,
+      valueType: 'count',
+      unit: 'sessions',
+      about: 'sessions that are Up at both ends (at one, where the other is not watched)',
+    },
+    {
+      ...LOGGED,
+      path: `${id}.up`,
+      valueType: 'boolean',
+      about: 'every session that a router has, or that was Up before, is Up in that way',
+    },
+    ...bfdPairs(params, topology).flatMap(([from, to]): SignalSpec[] => [
+      ...pairSignals(id, [from, to], 'session', BFD_STATES),
+      {
+        ...LOGGED,
+        path: instance(`${id}.diagnostic`, from, to),
+        valueType: 'state',
+        states: DIAGNOSTICS,
+        about: `the diagnostic with which ${from} last lost its session with ${to}`,
+      },
+      {
+        path: instance(`${id}.detection-time`, from, to),
+        valueType: 'duration',
+        unit: 'ms',
+        resolutionNs: params.poll,
+        about: `how long ${from} waits for a control packet of ${to}, as negotiated; unknown unless Up`,
+      },
+    ]),
+  ],
+  shows: (id, params, topology) =>
+    shownOfNeighbours(`${id}.state`, bfdPairs(params, topology), BFD_STATES, {
+      good: 'up',
+      none: ['none', 'admin-down', 'down'],
+    }),
+  refuse: ({ nodes }, topology) => refuseFrrNodes(nodes, topology),
+  load: async () => (await import('./bfd-run.ts')).startBfd,
+};
+
+export function bfdPairs(
+  { nodes }: BfdParams,
+  topology: Topology,
+): readonly (readonly [string, string])[] {
+  return sessionPairs(frrNodes(nodes, topology), nodes !== undefined, topology);
+}

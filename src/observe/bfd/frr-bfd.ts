@@ -1,0 +1,114 @@
+import { z } from 'zod';
+import { jsonTimer, MS, type Change, type FrrDialect } from '../ask/frr-dialect.ts';
+import { jsonOf } from '../ask/json.ts';
+import type { BfdSession } from './bfd-reducer.ts';
+import type { BfdState, Diagnostic } from './bfd.ts';
+
+/** Each diagnostic as the log and the table spell it. */
+const SPELLINGS: readonly (readonly [Diagnostic, log: string, table: string])[] = [
+  ['time-expired', 'control-expired', 'control detection time expired'],
+  ['echo-failed', 'echo-failed', 'echo function failed'],
+  ['neighbor-down', 'neighbor-down', 'neighbor signaled session down'],
+  ['forwarding-reset', 'forwarding-reset', 'forwarding plane reset'],
+  ['path-down', 'path-down', 'path down'],
+  ['path-down', 'concatenated-path-down', 'concatenated path down'],
+  ['admin-down', 'administratively-down', 'administratively down'],
+  ['path-down', 'reverse-concat-path-down', 'reverse concatenated path down'],
+];
+
+function diagnosticOf(words: string | undefined): Diagnostic {
+  return SPELLINGS.find(([, , table]) => table === words)?.[0] ?? 'none';
+}
+
+const peers = z.array(
+  z.object({
+    multihop: z.boolean(),
+    peer: z.string(),
+    local: z.string().default(''),
+    vrf: z.string().default('default'),
+    interface: z.string().default(''),
+    status: z.string(),
+    diagnostic: z.string(),
+    'receive-interval': z.number(),
+    'remote-transmit-interval': z.number(),
+    'remote-detect-multiplier': z.number(),
+  }),
+);
+
+/** The answer to `show bfd peers json`; undefined: this is none. */
+function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
+  return peers.safeParse(jsonOf(text)).data?.map((line) => {
+    // RFC 5880 6.8.4
+    const intervalMs = Math.max(line['receive-interval'], line['remote-transmit-interval']);
+    return {
+      name: `${line.vrf} ${line.peer} ${line.multihop ? line.local : line.interface}`,
+      // bgpd starts a session without an interface, and replaces it once it is connected
+      target: `${line.vrf} ${line.peer} ${line.peer.startsWith('fe80:') ? line.interface : ''}`,
+      neighbor: line.peer,
+      interface: line.interface,
+      state: stateOf(line.status),
+      detectionTimeNs: line['remote-detect-multiplier'] * intervalMs * MS,
+      diagnostic: diagnosticOf(line.diagnostic),
+    };
+  });
+}
+
+function stateOf(name: string): BfdState {
+  if (name === 'shutdown' || name === 'admin-down') return 'admin-down';
+  return name === 'up' ? 'up' : 'down';
+}
+
+const STATE_LINE = /^state-change: \[(mhop:.*)\] (\S+) -> (\S+)(?: reason:(\S+))?/;
+const SESSION_LINE = /^session-(new|delete): (mhop:.*)/;
+
+/** Of 'mhop:no peer:10.0.1.2 local:10.0.1.1 vrf:default ifname:eth1'. */
+function nameIn(session: string): string {
+  const field = (name: string): string | undefined =>
+    new RegExp(`\\b${name}:(\\S+)`).exec(session)?.[1];
+  const from = field(field('mhop') === 'yes' ? 'local' : 'ifname');
+  return [field('vrf') ?? 'default', field('peer'), from].join(' ');
+}
+
+function changeOf(line: string): Change<BfdSession> | undefined {
+  const [, act, made] = SESSION_LINE.exec(line) ?? [];
+  if (made !== undefined) {
+    const key = nameIn(made);
+    return act === 'new' ? { key, to: 'down' } : { key, to: 'none', reason: 'it was removed' };
+  }
+  const [, session, from = '', to = '', why] = STATE_LINE.exec(line) ?? [];
+  if (session === undefined) return undefined;
+  const reason = SPELLINGS.find(([, log]) => log === why)?.[2];
+  return { key: nameIn(session), from: stateOf(from), to: stateOf(to), reason };
+}
+
+const PEERS = 'show bfd peers json';
+
+export const bfdd: FrrDialect<BfdSession> = {
+  daemon: 'bfdd',
+  protocol: 'bfd',
+  table: {
+    debugs: ['debug bfd peer'],
+    command: PEERS,
+    up: 'up',
+    parse: parseBfdSessions,
+    keyOf: ({ name }) => name,
+    nameOf: (row) => `session with ${row.neighbor}${row.interface && ` on ${row.interface}`}`,
+    reader: () => changeOf,
+    moved: (row, _before, { reason }) => ({ ...row, diagnostic: diagnosticOf(reason) }),
+  },
+  stepDebugs: [],
+  steps: [],
+  timers: {
+    [PEERS]: [
+      jsonTimer('transmit interval', 'transmit-interval', MS),
+      jsonTimer('receive interval', 'receive-interval', MS),
+      {
+        name: 'detection time',
+        readNs: (text) =>
+          (parseBfdSessions(text) ?? []).flatMap((row) =>
+            row.state === 'up' ? row.detectionTimeNs : [],
+          ),
+      },
+    ],
+  },
+};

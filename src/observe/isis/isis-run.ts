@@ -1,0 +1,19 @@
+import { listenToFrr } from '../ask/frr-live-run.ts';
+import { frrNodes } from '../ask/frr-nodes.ts';
+import type { StartWatch } from '../watch.ts';
+import { IsisReducer } from './isis-reducer.ts';
+import type { IsisParams } from './isis.ts';
+import { isisd } from './frr-isis.ts';
+
+export const startIsis: StartWatch<IsisParams> = (params, context) => {
+  const { topology } = context.lab;
+  const reducer = new IsisReducer(context.id, params, topology, context.set);
+  const nodes = frrNodes(params.nodes, topology);
+  return {
+    ...listenToFrr({ nodes, dialect: isisd, pollNs: params.poll, reducer }, context),
+    onReport(report) {
+      if (report.type === 'link') reducer.onLink(report);
+    },
+    explain: () => reducer.missing(),
+  };
+};

@@ -1,0 +1,188 @@
+import { groupBy } from '../group-by.ts';
+import type { SignalValue } from '../scenario/expression/ast.ts';
+import type { Answer } from './ask/daemon-session.ts';
+import { inOrder, type SetSignal } from './seen.ts';
+import { SessionTally } from './session-tally.ts';
+import { instance } from './signal-path.ts';
+
+/** One end of a session or adjacency, as any daemon tells it. */
+export interface Session {
+  /** unique in its router, and the same in every state */
+  readonly name: string;
+  /** Where a daemon replaces sessions by others under a new name: what they have in common. */
+  readonly target?: string;
+  readonly state: string;
+  /** the daemon's own count of how often it went down, which covers what nobody saw */
+  readonly drops?: number;
+}
+
+/** How a session went down. */
+export interface Drop<Row> {
+  /** as it was just afterwards; undefined: it left the table */
+  readonly row: Row | undefined;
+  readonly isDaemonDown: boolean;
+}
+
+export interface SessionProtocol<Row extends Session> {
+  readonly nodes: readonly string[];
+  readonly pairs: readonly (readonly [string, string])[];
+  /** in order, from 'none' to up */
+  readonly states: readonly Row['state'][];
+  /** names of the two signals of the whole lab */
+  readonly signals: { readonly count: string; readonly all: string };
+  /** true: tables list what is configured. false: they list what is heard, so a session that was up and is gone is missed. */
+  readonly isConfigured: boolean;
+  peerOf(node: string, row: Row): string | undefined;
+  /** What both ends have alike, and other sessions between the two routers do not. */
+  sharedId(node: string, row: Row): string;
+  /** further signals of each pair, by name */
+  readonly details?: Readonly<
+    Record<string, (up: readonly Row[], last: Drop<Row> | undefined) => SignalValue>
+  >;
+}
+
+interface Router<Row> {
+  isKnown: boolean;
+  /** the last that were known, with those that are missed */
+  rows: readonly Row[];
+  byPeer: ReadonlyMap<string | undefined, readonly Row[]>;
+  readonly everUp: Set<string>;
+  /** by peer */
+  readonly flaps: Map<string | undefined, { readonly count: number; readonly last: Drop<Row> }>;
+}
+
+const targetOf = ({ target, name }: Session): string => target ?? name;
+
+/** Tables of sessions in; `state` and `flaps` of each pair and the signals of the whole lab out. */
+export class SessionReducer<Row extends Session> {
+  readonly #id: string;
+  readonly #protocol: SessionProtocol<Row>;
+  readonly #set: SetSignal;
+  readonly #pairsOf: ReadonlyMap<string, readonly (readonly [string, string])[]>;
+  readonly #routers = new Map<string, Router<Row>>();
+  readonly #tally: SessionTally;
+
+  constructor(id: string, protocol: SessionProtocol<Row>, set: SetSignal) {
+    this.#id = id;
+    this.#protocol = protocol;
+    this.#set = inOrder(set);
+    this.#pairsOf = groupBy(protocol.pairs, ([from]) => from);
+    this.#tally = new SessionTally(protocol.nodes);
+    for (const node of protocol.nodes) {
+      this.#routers.set(node, {
+        isKnown: false,
+        rows: [],
+        byPeer: new Map(),
+        everUp: new Set(),
+        flaps: new Map(),
+      });
+    }
+  }
+
+  /** @param sinceNs since when the table has been so, or unknown */
+  onAnswer(node: string, answer: Answer<readonly Row[]>, tNs: number, sinceNs: number = tNs): void {
+    const router = this.#routers.get(node);
+    if (router === undefined) return;
+    const before = router.byPeer;
+    router.isKnown = answer !== null;
+    if (answer !== null) this.#take(node, router, answer);
+    this.#count(node);
+    for (const peer of new Set([...before.keys(), ...router.byPeer.keys()])) {
+      const [was, is] = [before, router.byPeer].map((rows) =>
+        this.#upIds(node, rows.get(peer)).join(),
+      );
+      if (peer !== undefined && was !== is) this.#count(peer);
+    }
+    for (const [, to] of this.#pairsOf.get(node) ?? []) {
+      for (const [name, value] of this.#signalsOf(router, to)) {
+        this.#set(
+          instance(`${this.#id}.${name}`, node, to),
+          router.isKnown ? value : null,
+          tNs,
+          sinceNs,
+        );
+      }
+    }
+    const { count, all } = this.#protocol.signals;
+    this.#set(`${this.#id}.${count}`, this.#tally.count, tNs, sinceNs);
+    this.#set(`${this.#id}.${all}`, this.#tally.isComplete, tNs, sinceNs);
+  }
+
+  /** What keeps the lab from being complete, for people. */
+  missing(): readonly string[] {
+    return [...this.#routers].flatMap(([node, { isKnown, byPeer }]) => {
+      if (!isKnown) return [`${node} gives no answer`];
+      return [...byPeer].flatMap(([peer, rows]) =>
+        rows
+          .filter((row) => !this.#isUp(row))
+          .map(({ name, state }) => `${node} has ${peer ?? name} in state ${state}`),
+      );
+    });
+  }
+
+  #take(node: string, router: Router<Row>, answer: readonly Row[] | 'down'): void {
+    const isDaemonDown = answer === 'down';
+    const told = new Map((isDaemonDown ? [] : answer).map((row) => [row.name, row]));
+    for (const [peer, rows] of router.byPeer) {
+      for (const before of rows) {
+        const row = told.get(before.name);
+        const seen = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
+        const drops = Math.max(seen, (row?.drops ?? 0) - (before.drops ?? Infinity));
+        const count = (router.flaps.get(peer)?.count ?? 0) + drops;
+        if (drops > 0) router.flaps.set(peer, { count, last: { row, isDaemonDown } });
+      }
+    }
+    for (const row of told.values()) if (this.#isUp(row)) router.everUp.add(targetOf(row));
+    const targets = new Set([...told.values()].map(targetOf));
+    // a daemon that is dead, or has yet to read its configuration, still wants what it had
+    const isMissed = (row: Row): boolean =>
+      this.#protocol.isConfigured
+        ? told.size === 0
+        : router.everUp.has(targetOf(row)) && !targets.has(targetOf(row));
+    const missed = router.rows.filter(isMissed).map((row) => ({ ...row, state: 'none' }));
+    router.rows = [...told.values(), ...missed];
+    router.byPeer = groupBy(router.rows, (row) => this.#protocol.peerOf(node, row));
+  }
+
+  #count(node: string): void {
+    const router = this.#routers.get(node);
+    if (router === undefined) return;
+    const up = [...router.byPeer].flatMap(([peer, rows]) => {
+      const other = peer === undefined ? undefined : this.#routers.get(peer);
+      // one end keeps a session that the other has lost until its timer is over
+      const theirs = other && this.#upIds(peer!, other.byPeer.get(node));
+      return this.#upIds(node, rows)
+        .filter((id) => theirs?.includes(id) ?? true)
+        .map((id) => [...[node, peer].sort(), id].join(' '));
+    });
+    this.#tally.set(
+      node,
+      router.isKnown ? { up, isComplete: up.length === router.rows.length } : null,
+    );
+  }
+
+  /** Sessions that nothing tells apart are numbered. */
+  #upIds(node: string, rows: readonly Row[] = []): readonly string[] {
+    const alike = groupBy(
+      rows.filter((row) => this.#isUp(row)),
+      (row) => this.#protocol.sharedId(node, row),
+    );
+    return [...alike].flatMap(([id, each]) => each.map((_, index) => `${id} ${index}`));
+  }
+
+  #signalsOf(router: Router<Row>, peer: string): readonly (readonly [string, SignalValue])[] {
+    const { states, details = {} } = this.#protocol;
+    const rows = router.byPeer.get(peer) ?? [];
+    const up = rows.filter((row) => this.#isUp(row));
+    const flaps = router.flaps.get(peer);
+    return [
+      ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? 'none'],
+      ['flaps', flaps?.count ?? 0],
+      ...Object.entries(details).map(([name, of]) => [name, of(up, flaps?.last)] as const),
+    ];
+  }
+
+  #isUp(row: Row | undefined): boolean {
+    return row?.state === this.#protocol.states.at(-1);
+  }
+}

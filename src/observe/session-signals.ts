@@ -1,0 +1,34 @@
+import { ROUTING_RESOLUTION_NS } from './lateness.ts';
+import type { SignalSpec } from './observer.ts';
+import { instance } from './signal-path.ts';
+
+/** Of a signal without a unit that follows the log of a routing daemon. */
+export const LOGGED: Pick<SignalSpec, 'resolutionNs' | 'unit'> = {
+  resolutionNs: ROUTING_RESOLUTION_NS,
+  unit: '',
+};
+
+/** The signals that a SessionReducer sets for every pair of routers. */
+export function pairSignals(
+  id: string,
+  [from, to]: readonly [string, string],
+  noun: 'session' | 'adjacency',
+  states: readonly string[],
+): readonly SignalSpec[] {
+  return [
+    {
+      ...LOGGED,
+      path: instance(`${id}.state`, from, to),
+      valueType: 'state',
+      states,
+      about: `state of the ${noun} with ${to} as ${from} sees it`,
+    },
+    {
+      ...LOGGED,
+      path: instance(`${id}.flaps`, from, to),
+      valueType: 'count',
+      unit: 'flaps',
+      about: `how often ${from} has lost its ${noun} with ${to}, since the lab started`,
+    },
+  ];
+}
