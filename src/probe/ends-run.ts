@@ -2,7 +2,8 @@ import { ChaosError } from '../errors.ts';
 import { decodeAddress, dumpAddresses } from '../host/rtnetlink-address.ts';
 import { decodeLink, dumpLinks } from '../host/rtnetlink-link.ts';
 import { socketAddress, type SocketAddress, type SocketPath } from '../host/socket-address.ts';
-import { addressBytes, familyOf, type IpFamily } from '../ip-address.ts';
+import { familyOf, type IpFamily } from '../ip-address.ts';
+import { hostOf, networkOf } from '../ip-prefix.ts';
 import type { StartedLab } from '../lab/lab.ts';
 import { endpointsOf } from '../observe/lab-view.ts';
 import { withSocket } from '../undo/network.ts';
@@ -26,9 +27,9 @@ export function targetAddress(lab: StartedLab, ends: ProbeEnds): SocketAddress {
     families.find((each) => has(own, each) && has(near, each)) ??
     families.find((each) => has(own, each));
   const usable = own.filter((address) => familyOf(address) === family);
-  const networks = new Set(near.map(networkOf));
+  const networks = new Set(near.map((address) => networkOf(address)));
   const chosen = usable.find((address) => networks.has(networkOf(address))) ?? usable[0];
-  if (chosen !== undefined) return inNode(lab, ends.from, withoutPrefix(chosen));
+  if (chosen !== undefined) return inNode(lab, ends.from, hostOf(chosen));
   const missing = asked === undefined ? 'IP' : asked === 'ipv4' ? 'IPv4' : 'IPv6';
   throw new ChaosError('lab-failed', `node '${ends.to}' has no ${missing} address to send to`, {
     hint: `give it one in the lab file, or give the probe an 'address:'`,
@@ -80,19 +81,6 @@ function addressesOf(lab: StartedLab, name: string): readonly AddressText[] {
 
 function isUsable({ address }: { readonly address: AddressText }): boolean {
   return !/^(127\.|::1\/|fe80:)/.test(address);
-}
-
-function withoutPrefix(address: AddressText): string {
-  return address.replace(/\/.*/, '');
-}
-
-/** The bits of the prefix, as text: '0a0000/24' of '10.0.0.1/24' */
-function networkOf(address: AddressText): string {
-  const bits = Number(address.split('/')[1]);
-  const binary = [...addressBytes(withoutPrefix(address))]
-    .map((byte) => byte.toString(2).padStart(8, '0'))
-    .join('');
-  return `${binary.slice(0, bits)}/${String(bits)}`;
 }
 
 /** FNV-1a, 32 bits: the same name gives the same number, in every run. */

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { bundlePage } from '../../scripts/bundle-page.mjs';
+import { renderReports } from '../../src/report/render-reports.ts';
+import { reportSchema } from '../../src/report/report.schema.ts';
+import { convergingRun, route, step } from '../unit/check/converging-run.ts';
+import { startChromium } from './chromium.ts';
+
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+const MARKUP = '<img src=x> went';
+
+describe('convergence in report.html', () => {
+  let browser, page, first;
+
+  before(async function () {
+    browser = await startChromium();
+    if (browser === undefined) this.skip();
+    const others = ['r2', 'fw-a', 'fw-b', 'client-a'].map((node) => route(13.5, node));
+    const { run, events } = convergingRun({ more: [...others, step(13, 'r1', 'flooded', MARKUP)] });
+    const { files } = renderReports({
+      ...{ run, host: '', page: await bundlePage('src/report/html/page') },
+      events: events.map((event) => `${JSON.stringify(event)}\n`).join(''),
+    });
+    reportSchema.parse(JSON.parse(files['report.json']));
+    page = await browser.newPage({ viewport: { width: 1440, height: 900 }, bypassCSP: true });
+    await page.setContent(files['report.html']);
+    first = page.getByRole('group', { name: 'cut begins at 10 s' });
+  });
+
+  after(() => browser?.close());
+
+  it('draws the phases of a flow to scale', async () => {
+    const bar = first.locator('.phase-bar').first();
+    const [whole, detected] = [
+      await bar.boundingBox(),
+      await bar.locator('.phase-detected').boundingBox(),
+    ];
+    assert.ok(Math.abs(detected.width / whole.width - 3 / 4) < 0.02);
+  });
+
+  it('shows what daemons said as text, and every node when asked', async () => {
+    await first.locator('summary').first().click();
+    assert.ok((await first.innerText()).includes(`3000.000 ms, r1: ${MARKUP}`));
+    assert.equal(await first.locator('.of-node').count(), 4);
+    await first.getByRole('button').click();
+    assert.equal(await first.locator('.of-node').count(), 5);
+  });
+
+  it('is accessible, and no wider than a phone', async () => {
+    await page.setViewportSize({ width: 375, height: 800 });
+    await page.evaluate(axe);
+    assert.deepEqual((await page.evaluate('axe.run(".convergence")')).violations, []);
+    assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 375);
+  });
+});

@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { fileURLToPath } from 'node:url';
+import { networkOf } from '../../../src/ip-prefix.ts';
+import { RunEvents } from '../fault/run-events.ts';
+import { witnessSeeds } from './witness-seeds.ts';
+
+const RESOLUTION_NS = 1e6;
+const MARK = '192.0.2.0/24';
+const sh = (id, atS, line) => ({ id, at: `${atS}s`, act: { as: 'r1', argv: ['sh', '-c', line] } });
+const LOOKS_S = [4, 12, 19, 26, 33, 38, 43, 46];
+
+const scenario = {
+  name: 'routes',
+  lab: fileURLToPath(new URL('two-ways/two-ways.clab.yml', import.meta.url)),
+  observe: { all: { routes: {} }, fib: { routes: { prefixes: ['10.0.0.2', 'fd00::2'] } } },
+  ready: { hold: '5s', that: ['fib.complete'] },
+  timeline: [
+    sh('mark', 1, `ip route add ${MARK} dev lo`),
+    { id: 'carrier', at: '2s', for: '38s', flap: { on: 'uniform(1s, 3s)', off: 'uniform(3s, 7s)' }, 'carrier-loss': { link: 'one' } },
+    { id: 'silent', at: '6s', for: '34s', flap: { on: 'uniform(3s, 5s)', off: 'uniform(3s, 6s)' }, 'black-hole': { link: 'two' } },
+    sh('down', 42, 'ip link set eth1 down'),
+    sh('unnumbered', 45, 'ip address del 10.0.2.1/24 dev eth2'),
+    ...LOOKS_S.map((atS) => sh(`look-${atS}`, atS + 0.37, 'ip -o route; ip -o -6 route')),
+    sh('mended', 47, 'ip link set eth1 up; ip address add 10.0.2.1/24 dev eth2'),
+    { id: 'off', at: '50s', for: '3s', 'node-stop': { node: 'r2' } },
+    sh('rule', 75, 'ip rule add from 10.5.0.0/16 table 7'),
+    sh('no-rule', 77, 'ip rule del from 10.5.0.0/16 table 7'),
+  ],
+  recovery: '2s',
+}; // prettier-ignore
+
+/** [prefix, next hops] of a line of `ip route`; undefined for others than plain routes of the main table */
+function routeOf(line) {
+  const to = /^(?:Deleted )?([\d.]{7,}\S*|fd\S+) /.exec(line)?.[1];
+  if (to === undefined || line.includes(' table ')) return undefined;
+  const hops = [...line.matchAll(/(?:via (\S+) )?dev (\S+)([^\\]*)/g)]
+    .filter(([, , , rest]) => !rest.includes('dead'))
+    .map(([, gateway = '', name]) => `${gateway} ${name}`.trim());
+  return [networkOf(to), line.startsWith('Deleted') ? null : hops.sort()];
+}
+
+for (const seed of witnessSeeds) {
+  describe(`the observer routes beside ip monitor and ip route, seed ${seed}`, () => {
+    let run, changes, heard;
+    const act = (id) => run.events.find(({ type, step }) => type === 'act' && step === id);
+    const isNear = (a, b) => Math.abs(a.t - b.t) <= RESOLUTION_NS;
+    const tableAt = (ns) => new Map(changes.filter(({ t }) => t <= ns).map(({ route }) => route));
+
+    before(() => {
+      run = new RunEvents(scenario, '--seed', String(seed));
+      run.endedWell();
+      assert.equal(run.events.at(-1).reason, 'completed', run.output);
+      changes = run.events
+        .filter(({ observer, node }) => observer === 'all' && node === 'r1')
+        .flatMap(({ t, routes }) =>
+          routes.flatMap(({ via, prefixes }) =>
+            prefixes.map((prefix) => ({ t, route: [prefix, via?.split(', ').sort() ?? null] })),
+          ),
+        )
+        .filter(({ route }) => route[0] !== '0.0.0.0/0');
+      const lines = [...run.logs.get('r1/cmd').matchAll(/^\[(\S+)\.(\d{6})\] (.*)$/gm)].map(
+        ([, second, us, line]) => ({ us: Date.parse(second) * 1e3 + Number(us), line }),
+      );
+      // the witness has the wall clock: the mark ties it to that of the lab
+      const markUs = lines.find(({ line }) => line.startsWith(MARK)).us;
+      const markNs = changes.find(({ route }) => route[0] === MARK).t;
+      assert.ok(act('mark').from <= markNs && markNs <= act('mark').to);
+      heard = lines
+        .map(({ us, line }) => ({ t: (us - markUs) * 1e3 + markNs, line, route: routeOf(line) }))
+        .filter(({ t }) => t > 0 && t < 75e9);
+    });
+
+    it('misses no route that the kernel announces', () => {
+      // the loopbacks of r2 have one route each, so that each announcement is of the best one
+      const told = heard.filter(({ route }) => /^(10.0.0.2|fd00::2)\//.test(route?.[0]));
+      assert.ok(told.length >= 10, `only ${told.length}`);
+      for (const each of told) {
+        const [prefix, hops] = each.route;
+        const near = changes.filter((change) => isNear(change, each) && change.route[0] === prefix);
+        const held = [
+          tableAt(each.t - RESOLUTION_NS).get(prefix),
+          ...near.map(({ route }) => route[1]),
+        ];
+        assert.ok(held.map(String).includes(String(hops)), `${each.t}: ${each.line}`);
+      }
+    });
+
+    it('invents none: what was not announced came with news of a link or an address', () => {
+      const silent = changes
+        .filter(({ t }) => t > 0 && t < 75e9)
+        .filter(
+          (change) =>
+            !heard.some((each) => isNear(each, change) && each.route?.[0] === change.route[0]),
+        );
+      for (const change of silent) {
+        const isNews = (each) => isNear(each, change) && /^(Deleted )?\d+: /.test(each.line);
+        assert.ok(heard.some(isNews), JSON.stringify(change));
+      }
+      const gone = silent.filter(({ route }) => route[1] === null).map(({ route }) => route[0]);
+      for (const prefix of ['10.7.0.0/16', '10.9.0.0/16']) assert.ok(gone.includes(prefix), prefix);
+    });
+
+    it('has the table that the node shows', () => {
+      const looks = LOOKS_S.map((atS) => act(`look-${atS}`)).filter(
+        ({ from, to }) => !changes.some(({ t }) => t >= from && t <= to),
+      );
+      assert.ok(looks.length >= 5);
+      for (const { output, to } of looks) {
+        // of one prefix the best route comes first
+        const shown = output.split('\n').map(routeOf).filter(Boolean).reverse();
+        assert.deepEqual(new Map([...tableAt(to)].filter(([, hops]) => hops)), new Map(shown));
+      }
+    });
+
+    it('follows a router through a reboot, and knows nothing while a rule may lead elsewhere', () => {
+      const complete = [52, 74, 76, 78].map((atS) => run.signalAt('fib.complete', atS));
+      assert.deepEqual(complete, [false, true, null, true]);
+      assert.equal(run.signalAt('fib.via["r1","fd00::2"]', 74), 'r2');
+    });
+  });
+}

@@ -1,0 +1,29 @@
+# Two routers with two equal links, in both families, and a witness. r1 has routes by hand as well.
+name: two-ways
+
+topology:
+  defaults:
+    kind: linux
+    image: chaos/frr
+    binds: [frr.conf:/etc/frr/frr.conf:ro]
+    # ospf6d takes its router id from the addresses that it finds at its start
+    cmd: sh -c 'sleep 1; cd /usr/lib/frr; ./zebra -d; ./ospfd -d; ./ospf6d -d; sleep 1; vtysh -b; exec chrt -f 1 ip -oneline -tshort monitor route link address'
+  nodes:
+    r1:
+      exec:
+        - ip address add 10.0.0.1/32 dev lo
+        - ip address add fd00::1/128 dev lo
+        - ip address add 10.0.1.1/24 dev eth1
+        - ip address add 10.0.2.1/24 dev eth2
+        - ip route add 10.7.0.0/16 via 10.0.1.2
+        - ip route add 10.8.0.0/16 nexthop via 10.0.1.2 nexthop via 10.0.2.2
+        - ip route add 10.9.0.0/16 via 10.0.2.2
+    r2:
+      exec:
+        - ip address add 10.0.0.2/32 dev lo
+        - ip address add fd00::2/128 dev lo
+        - ip address add 10.0.1.2/24 dev eth1
+        - ip address add 10.0.2.2/24 dev eth2
+  links:
+    - { endpoints: [r1:eth1, r2:eth1], vars: { chaos: { name: one } } }
+    - { endpoints: [r1:eth2, r2:eth2], vars: { chaos: { name: two } } }
