@@ -7,6 +7,7 @@ import { labHost } from './lab-host.ts';
 import { mininet } from './mininet.ts';
 import { clusters, pace } from './pace.ts';
 import { reportOfMany } from './report.ts';
+import { observedRouters, routers } from './routers.ts';
 import { startUp } from './start-up.ts';
 import { throughput } from './throughput.ts';
 
@@ -19,6 +20,8 @@ const benchmarks: readonly Benchmark[] = [
   mininet,
   pace,
   clusters,
+  routers,
+  observedRouters,
   throughput,
   edges,
   reportOfMany,

@@ -44,7 +44,7 @@ function paceOf(label: string, scenario: string): Figure[] {
   }
 }
 
-const skip = (): string | undefined =>
+export const skip = (): string | undefined =>
   cached().length > 0 ? undefined : 'the embedded kernel is not built: chaos kernel build';
 
 /** How much faster than the lab's own time a run is in the warp clock, everything included. */

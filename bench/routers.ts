@@ -1,0 +1,113 @@
+import { execFile, execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import type { Report } from '../src/report/report.ts';
+import { figure, type Benchmark, type Figure } from './benchmark.ts';
+import { skip } from './pace.ts';
+import { writeRing } from './ring-of-routers.ts';
+
+const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
+
+/** `look` is called each second with the run's directory. */
+async function runRing(
+  count: number,
+  changes: object,
+  kernel: string,
+  look: (out: string) => void,
+): Promise<Report> {
+  const directory = mkdtempSync(join(tmpdir(), 'bench-'));
+  const out = join(directory, 'run');
+  const looking = setInterval(look, 1000, out);
+  try {
+    const argv = [main, 'run', writeRing(directory, count, changes), '--kernel', kernel];
+    await promisify(execFile)(process.execPath, [...argv, '--quiet', '--out', out]);
+    return JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')) as Report;
+  } finally {
+    clearInterval(looking);
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+function megabytesIn(path: string, ...names: readonly string[]): number {
+  const text = readFileSync(path, 'utf8');
+  return names.reduce(
+    (sum, name) => sum + Number(new RegExp(`^${name}:\\s*(\\d+)`, 'm').exec(text)?.[1]) / 1024,
+    0,
+  );
+}
+
+/** Large OSPF labs in the warp clock, beside the smallest. Memory is the whole machine's, which has to be quiet. */
+export const routers: Benchmark = {
+  name: 'routers',
+  skip,
+  async run() {
+    const usedMb = (): number => megabytesIn('/proc/meminfo', 'AnonPages', 'Shmem', 'PageTables');
+    const figures: Figure[] = [];
+    for (const count of [20, 60, 200]) {
+      const seenMb = [usedMb()];
+      const startedMs = performance.now();
+      const { convergence } = await runRing(count, {}, 'embedded', () => seenMb.push(usedMb()));
+      const tables = convergence?.events[0]?.tables[0];
+      const own = [
+        ['command to verdict', (performance.now() - startedMs) / 1000, 's'],
+        ['memory', Math.max(...seenMb) - (seenMb[0] ?? NaN), 'MB'],
+        ['tables that changed', tables?.nodes.length ?? NaN, ''],
+        ['full convergence', tables?.fullMs ?? NaN, 'ms'],
+      ] as const;
+      for (const [i, [name, value, unit]] of own.entries()) {
+        const smallest = figures[i];
+        const against = smallest ? { name: '20 routers', value: smallest.value } : null;
+        figures.push(figure(`${count} routers: ${name}`, value, unit, against));
+      }
+    }
+    return figures;
+  },
+};
+
+/** Of the engine's process, from ready through a cut and its healing. */
+async function engineCost(changes: object): Promise<{ percent: number; megabytes: number }> {
+  const seen: { atMs: number; busyMs: number; megabytes: number }[] = [];
+  const rest = {
+    probes: {},
+    measure: {},
+    expect: [],
+    ready: { hold: '40s', that: ['wire.up'] },
+    ...changes,
+  };
+  let pid: string | undefined;
+  await runRing(50, rest, 'host', (out) => {
+    // events are written from ready on, and the lab is taken down after 56 s
+    if (!statSync(join(out, 'events.ndjson'), { throwIfNoEntry: false })?.size || seen.length > 50)
+      return;
+    pid ??= execFileSync('pgrep', ['-nf', `engine.*${out}`], { encoding: 'utf8' }).trim();
+    const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13);
+    const megabytes = megabytesIn(`/proc/${pid}/status`, 'VmHWM');
+    seen.push({ atMs: performance.now(), busyMs: (Number(user) + Number(system)) * 10, megabytes });
+  });
+  const [first, last] = [seen[0], seen.at(-1)];
+  if (first === undefined || last === undefined) throw new Error('the lab never became ready');
+  return {
+    percent: (100 * (last.busyMs - first.busyMs)) / (last.atMs - first.atMs),
+    megabytes: last.megabytes,
+  };
+}
+
+/** What it costs to observe 50 routers on the host's kernel, beside the same run with one link observed. */
+export const observedRouters: Benchmark = {
+  name: 'observed-routers',
+  async run() {
+    const link = { wire: { link: { link: 'r0~r1' } } };
+    const bare = await engineCost({ observe: link });
+    const { percent, megabytes } = await engineCost({
+      observe: { ...link, core: { ospf: {} }, fib: { routes: {} } },
+    });
+    const name = '50 routers with ospf and routes: the engine';
+    return [
+      figure(name, percent, '% of a core', { name: 'without them', value: bare.percent }),
+      figure(name, megabytes, 'MB', { name: 'without them', value: bare.megabytes }),
+    ];
+  },
+};
