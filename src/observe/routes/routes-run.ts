@@ -1,3 +1,5 @@
+import { followFrr } from '../ask/frr-live-run.ts';
+import { frrNodes } from '../ask/frr-nodes.ts';
 import type { StartWatch } from '../watch.ts';
 import { RoutesReducer } from './routes-reducer.ts';
 import type { RoutesParams } from './routes.ts';
@@ -6,6 +8,8 @@ export const startRoutes: StartWatch<RoutesParams> = (params, context) => {
   const reducer = new RoutesReducer(context.id, params, context.lab.topology, context.set);
   context.room.watchRoutes();
   return {
+    // for the phases of a convergence
+    ...followFrr(frrNodes(undefined, context.lab.topology), context),
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
       else if (report.type === 'address') reducer.onAddress(report);
@@ -16,6 +20,5 @@ export const startRoutes: StartWatch<RoutesParams> = (params, context) => {
       }
     },
     explain: () => reducer.explain(),
-    stop: () => Promise.resolve(),
   };
 };
