@@ -39,6 +39,8 @@ export interface NetlinkMessage {
   readonly type: number;
   readonly flags: number;
   readonly sequence: number;
+  /** of the socket whose request caused it; 0: the kernel by itself */
+  readonly port: number;
   readonly body: Buffer;
 }
 
@@ -100,6 +102,7 @@ export function* decodeMessages(buffer: Buffer, length: number): Generator<Netli
       type: buffer.readUInt16LE(at + 4),
       flags: buffer.readUInt16LE(at + 6),
       sequence: buffer.readUInt32LE(at + 8),
+      port: buffer.readUInt32LE(at + 12),
       body: buffer.subarray(at + HEADER_BYTES, at + size),
     };
     at += align4(size);

@@ -1,9 +1,7 @@
-import { NETLINK_FAMILY, NetlinkError, withNetlink } from '../host/netlink-socket.ts';
+import { flushConnections } from '../host/ctnetlink.ts';
+import { NetlinkError, withNetlink } from '../host/netlink-socket.ts';
 import { Nftables } from '../host/nftables.ts';
 import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../host/rtnetlink-link.ts';
-
-/** nfnetlink: subsystem 1 (conntrack), IPCTNL_MSG_CT_DELETE without a filter: all of them */
-const FLUSH_CONNTRACK = { about: 'flush conntrack', type: 0x102, flags: 0, body: Buffer.alloc(4) };
 
 /**
  * Take from the network namespace that this thread is in all that a node without power has not: the ends of its wires
@@ -27,9 +25,7 @@ export function emptyNamespace(parking: number, wired: readonly string[]): void 
   nft.run('flush ruleset');
   nft.close();
   try {
-    withNetlink((socket) => {
-      socket.request([FLUSH_CONNTRACK]);
-    }, NETLINK_FAMILY.NETFILTER);
+    flushConnections();
   } catch (error) {
     // a kernel that tracks no connections
     if (!(error instanceof NetlinkError)) throw error;

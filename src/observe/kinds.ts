@@ -1,7 +1,9 @@
 /** Every kind of observer: a line each. */
 export { address } from './address/address.ts';
+export { arp } from './arp/arp.ts';
 export { bfd } from './bfd/bfd.ts';
 export { bgp } from './bgp/bgp.ts';
+export { conntrack } from './conntrack/conntrack.ts';
 export { isis } from './isis/isis.ts';
 export { link } from './link/link.ts';
 export { ospf } from './ospf/ospf.ts';

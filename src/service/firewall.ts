@@ -37,6 +37,8 @@ export const firewall: Image = {
     ...routerSysctls,
     // a TCP connection that was not seen from its start is not one: what a pair without state sync would lose, is lost
     'net.netfilter.nf_conntrack_tcp_loose': '0',
+    // packet counters tell the observer conntrack which firewall carries a session
+    'net.netfilter.nf_conntrack_acct': '1',
   },
   notices: frrNotices,
   start: startFirewall,

@@ -40,6 +40,11 @@ export interface Room {
   watchRoutes(): void;
   /** write down when the logs of daemons grow */
   watchLogs(logs: WatchedLogs): void;
+  /** reports of type 'netlink' with what this socket hears; the room owns it from now on */
+  watchNetlink(id: string, fd: number): void;
+  /** resolves when all that it has heard so far is reported */
+  drainNetlink(fd: number): Promise<void>;
+  closeNetlink(fd: number): void;
   onReport(listener: (reports: readonly RoomReport[]) => void): void;
   close(): Promise<void>;
 }
@@ -179,6 +184,7 @@ export type RoomReport =
     }
   | DoseReport
   | ({ readonly type: 'routes' } & RoutesSeen)
+  | NetlinkReport
   | {
       readonly type: 'frame';
       readonly tNs: number;
@@ -275,6 +281,17 @@ export type RoomReport =
       /** it is the machine that does not give what it takes */
       readonly isLimit?: boolean;
     };
+
+export interface NetlinkReport {
+  readonly type: 'netlink';
+  readonly id: string;
+  /** when they were taken out of the socket */
+  readonly tNs: number;
+  /** netlink messages, one after the other */
+  readonly bytes: Uint8Array;
+  /** none were lost since the last report */
+  readonly isWhole: boolean;
+}
 
 export interface SegmentTraffic extends WireDirection {
   /** that entered here, before any fault */

@@ -1,10 +1,11 @@
-import { NeighborListener, type NeighborNews } from '../../host/neighbor-listener.ts';
+import { NeighborListener } from '../../host/neighbor-listener.ts';
+import type { NeighborMessage } from '../../host/rtnetlink-neighbor.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { RoomReport } from '../../wire/room.ts';
 import type { Heeded, Listener } from '../heeding.ts';
 
 /** Where a node takes an address to be. */
-export interface Neighbor extends NeighborNews {
+export interface Neighbor extends NeighborMessage {
   readonly node: string;
 }
 

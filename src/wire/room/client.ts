@@ -124,6 +124,18 @@ class WorkerRoom implements Room {
     this.#send({ type: 'watch-logs', ...logs });
   }
 
+  watchNetlink(id: string, fd: number): void {
+    this.#send({ type: 'watch-netlink', id, fd });
+  }
+
+  drainNetlink(fd: number): Promise<void> {
+    return this.#call({ type: 'drain-netlink', fd });
+  }
+
+  closeNetlink(fd: number): void {
+    this.#send({ type: 'close-netlink', fd });
+  }
+
   onReport(listener: (reports: readonly RoomReport[]) => void): void {
     this.#listeners.push(listener);
   }

@@ -66,6 +66,12 @@ export class RoomCommands {
       case 'watch-logs':
         parts.logTimes.start(command);
         return;
+      case 'watch-netlink':
+        parts.subscriptions.add(command.id, command.fd);
+        return;
+      case 'close-netlink':
+        parts.subscriptions.remove(command.fd);
+        return;
       case 'stop-stream':
         parts.streams.stop(command.id, now(), report);
         return;
@@ -87,6 +93,10 @@ export class RoomCommands {
         return;
       case 'add-wires':
         this.#addWires(command.wires, done);
+        return;
+      case 'drain-netlink':
+        parts.subscriptions.take(command.fd);
+        done();
         return;
       case 'close':
         close();

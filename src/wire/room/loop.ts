@@ -98,11 +98,12 @@ export class RoomLoop {
   }
 
   readonly #ready = (fd: number): void => {
-    const { news, capture, refusals, logTimes } = this.#parts;
+    const { news, capture, refusals, logTimes, subscriptions } = this.#parts;
     if (fd === this.#timer.fd) this.#armedNs = Infinity;
     else if (capture.has(fd)) capture.heard(this.#now());
     else if (refusals.has(fd)) this.#guarded(this.#refuse);
     else if (fd === news.fd) this.#guarded(this.#hear);
+    else if (subscriptions.has(fd)) subscriptions.take(fd);
     else if (fd === logTimes.fd) logTimes.heard(this.#now());
     else if (fd === this.#start.eventFd) this.#takeCommands();
   };

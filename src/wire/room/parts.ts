@@ -18,6 +18,7 @@ import { RoomNews } from '../links/news.ts';
 import { RoomRefusals } from '../send/refusals.ts';
 import { RoomSenders } from '../send/senders.ts';
 import { RoomStations } from '../links/station.ts';
+import { RoomSubscriptions } from '../links/subscriptions.ts';
 import { RoomTraffic } from '../gauge/traffic.ts';
 import { bothEnds } from '../links/wire.ts';
 import { RoomWires } from '../links/wires.ts';
@@ -27,6 +28,7 @@ import type { RoomAbilities, RoomOptions, RoomReport } from '../room.ts';
 export interface RoomParts {
   readonly abilities: RoomAbilities;
   readonly news: RoomNews;
+  readonly subscriptions: RoomSubscriptions;
   readonly wires: RoomWires;
   readonly carrierWait: CarrierWait;
   readonly edges: RoomEdges;
@@ -96,9 +98,11 @@ export function makeParts(context: PartsContext): RoomParts {
   const tracer = new RoomTracer(clock, now, (frame) => capture.passageOf(frame));
   const streams = new RoomStreams({ ...context, tracer });
   const logTimes = new RoomLogTimes(now);
+  const subscriptions = new RoomSubscriptions(context);
   return {
     abilities,
     news,
+    subscriptions,
     wires,
     carrierWait: new CarrierWait(wires),
     edges: new RoomEdges(),
@@ -113,7 +117,18 @@ export function makeParts(context: PartsContext): RoomParts {
     wholeCapture,
     close: () => {
       wholeCapture?.close(now());
-      const own = [streams, tracer, senders, refusals, gauge, capture, logTimes, news, stations];
+      const own = [
+        streams,
+        tracer,
+        senders,
+        refusals,
+        gauge,
+        capture,
+        logTimes,
+        news,
+        subscriptions,
+        stations,
+      ];
       for (const part of own) part.close();
       closeSync(roomNetnsFd);
     },

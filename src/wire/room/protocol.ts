@@ -40,6 +40,9 @@ export type RoomCommand =
   | { readonly type: 'watch-routes' }
   | ({ readonly type: 'watch-logs' } & WatchedLogs)
   | { readonly type: 'stop-stream'; readonly id: string }
+  | { readonly type: 'watch-netlink'; readonly id: string; readonly fd: number }
+  | { readonly type: 'drain-netlink'; readonly call: number; readonly fd: number }
+  | { readonly type: 'close-netlink'; readonly fd: number }
   | { readonly type: 'close'; readonly call: number };
 
 export type CallCommand = Extract<RoomCommand, { call: number }>;

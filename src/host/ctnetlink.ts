@@ -1,0 +1,104 @@
+import { subscribe } from './netlink-events.ts';
+import { NETLINK_FAMILY, withNetlink } from './netlink-socket.ts';
+import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './netlink.ts';
+import { ipv6Text } from './rtnetlink-address.ts';
+
+/**
+ * Tracked connections of the network namespace that the thread is in: linux/netfilter/nfnetlink_conntrack.h. Numbers are in
+ * network order.
+ */
+
+/** with the subsystem, 1, in the high byte */
+const IPCTNL_MSG = { GET: 0x101, DELETE: 0x102, GET_STATS_CPU: 0x104 } as const;
+const NFNLGRP_CONNTRACK = { NEW: 1, UPDATE: 2, DESTROY: 3 } as const;
+const CTA = {
+  TUPLE_ORIG: 1,
+  TUPLE_REPLY: 2,
+  PROTOINFO: 4,
+  COUNTERS_ORIG: 9,
+  COUNTERS_REPLY: 10,
+  ZONE: 18,
+} as const;
+const CTA_TUPLE_IP = 1;
+const CTA_IP = { V4_SRC: 1, V6_SRC: 3 } as const;
+const CTA_PROTOINFO_TCP = 1;
+const CTA_PROTOINFO_TCP_STATE = 1;
+const CTA_COUNTERS_PACKETS = 1;
+const CTA_STATS_INVALID = 4;
+/** struct nfgenmsg; all zero: every family */
+const HEADER_BYTES = 4;
+
+export interface ConnectionMessage {
+  /** its zone and original tuple, as bytes: the same in every node that tracks it */
+  readonly key: string;
+  /** the addresses that really speak, whatever NAT makes of them */
+  readonly client: string;
+  readonly server: string;
+  /** enum tcp_conntrack; null: it is no TCP, or the message does not say */
+  readonly tcpState: number | null;
+  /** from the client and from the server; null: they are not counted, or the message does not say */
+  readonly packets: readonly [number, number] | null;
+  /** a packet caused the message, and no program */
+  readonly isByPacket: boolean;
+  readonly present: boolean;
+}
+
+export function subscribeToConnections(): number {
+  return subscribe(NETLINK_FAMILY.NETFILTER, Object.values(NFNLGRP_CONNTRACK));
+}
+
+/** The kernel removes the entries that have timed out as it lists the others. */
+export function listConnections(): readonly ConnectionMessage[] {
+  return dump(request('list tracked connections', IPCTNL_MSG.GET), decodeConnection);
+}
+
+export function flushConnections(): void {
+  withNetlink((socket) => {
+    socket.request([request('flush tracked connections', IPCTNL_MSG.DELETE)]);
+  }, NETLINK_FAMILY.NETFILTER);
+}
+
+/** Packets that fitted no connection and could begin none, since the namespace was made. */
+export function countInvalidPackets(): number {
+  const byCpu = dump(
+    request('read the statistics of connection tracking', IPCTNL_MSG.GET_STATS_CPU),
+    ({ body }) => decodeAttributes(body, HEADER_BYTES).get(CTA_STATS_INVALID)?.readUInt32BE(0) ?? 0,
+  );
+  return byCpu.reduce((sum, count) => sum + count, 0);
+}
+
+export function decodeConnection({ type, port, body }: NetlinkMessage): ConnectionMessage {
+  const attributes = decodeAttributes(body, HEADER_BYTES);
+  const original = attributes.get(CTA.TUPLE_ORIG);
+  const tcp = child(attributes.get(CTA.PROTOINFO), CTA_PROTOINFO_TCP);
+  const [sent, answered] = [CTA.COUNTERS_ORIG, CTA.COUNTERS_REPLY].map((counters) =>
+    child(attributes.get(counters), CTA_COUNTERS_PACKETS)?.readBigUInt64BE(0),
+  );
+  return {
+    key: [attributes.get(CTA.ZONE), original].map((part) => part?.toString('latin1')).join(),
+    client: sourceOf(original),
+    server: sourceOf(attributes.get(CTA.TUPLE_REPLY)),
+    tcpState: child(tcp, CTA_PROTOINFO_TCP_STATE)?.readUInt8(0) ?? null,
+    packets: sent === undefined ? null : [Number(sent), Number(answered)],
+    isByPacket: port === 0,
+    present: type !== IPCTNL_MSG.DELETE,
+  };
+}
+
+function sourceOf(tuple: Buffer | undefined): string {
+  const addresses = child(tuple, CTA_TUPLE_IP);
+  const ipv6 = child(addresses, CTA_IP.V6_SRC);
+  return ipv6 === undefined ? (child(addresses, CTA_IP.V4_SRC)?.join('.') ?? '') : ipv6Text(ipv6);
+}
+
+function child(parent: Buffer | undefined, type: number): Buffer | undefined {
+  return parent && decodeAttributes(parent).get(type);
+}
+
+function request(about: string, type: number): NetlinkRequest {
+  return { about, type, flags: 0, body: Buffer.alloc(HEADER_BYTES) };
+}
+
+function dump<T>(asked: NetlinkRequest, read: (message: NetlinkMessage) => T): readonly T[] {
+  return withNetlink((socket) => socket.dump(asked, read), NETLINK_FAMILY.NETFILTER);
+}

@@ -1,0 +1,66 @@
+import {
+  decodeNeighbor,
+  listNeighbors,
+  subscribeToNeighbors,
+  type NeighborMessage,
+} from '../../host/rtnetlink-neighbor.ts';
+import { canonicalAddress } from '../../ip-address.ts';
+import type { TableReducer } from '../tables/table-mirror.ts';
+import { watchTables, type KernelTable } from '../tables/tables-run.ts';
+import type { StartWatch } from '../watch.ts';
+import { watchedHosts, watchedSwitches, type ArpParams } from './arp.ts';
+import { CachesReducer } from './caches-reducer.ts';
+import { MacTablesReducer } from './mac-tables-reducer.ts';
+import type { NeighborSeen } from './neighbor-seen.ts';
+
+const NEIGHBORS: KernelTable<NeighborSeen> = {
+  subscribe: subscribeToNeighbors,
+  dump: () =>
+    listNeighbors()
+      .flatMap(entryOf)
+      .filter(({ present }) => present),
+  decode: (event) => decodeNeighbor(event).flatMap(entryOf),
+  hasChanged: (before, after) => before.mac !== after.mac || before.index !== after.index,
+  mostEventsPerSecond: 2500,
+};
+
+export const startArp: StartWatch<ArpParams> = (params, context) => {
+  const { id, set } = context;
+  const { topology } = context.lab;
+  const hosts = watchedHosts(params, topology);
+  const caches =
+    params.address === undefined
+      ? undefined
+      : new CachesReducer(id, canonicalAddress(params.address), hosts, set);
+  const switches = new MacTablesReducer(id, params, topology, set);
+  const reducers = caches === undefined ? [switches] : [caches, switches];
+  const nodes = new Set([...hosts, ...watchedSwitches(params, topology)]);
+  const tables = watchTables(NEIGHBORS, [...nodes], toAll(reducers), context);
+  return {
+    ...tables,
+    onReport(report) {
+      tables.onReport(report);
+      if (report.type === 'address') caches?.onAddress(report);
+      if (report.type === 'link') for (const reducer of reducers) reducer.onLink(report);
+    },
+  };
+};
+
+function entryOf(message: NeighborMessage): readonly NeighborSeen[] {
+  const { address, index, mac, bridge, vlan, isPermanent, present } = message;
+  if (address !== null) {
+    return [{ key: `${index} ${address}`, address, mac, index, present: present && mac !== '' }];
+  }
+  // interfaces have lists of MAC addresses too
+  if (bridge === 0) return [];
+  const key = `${bridge} ${vlan} ${mac}`;
+  return [{ key, address, mac, index, present: present && !isPermanent }];
+}
+
+function toAll<E>(reducers: readonly TableReducer<E>[]): TableReducer<E> {
+  return {
+    onEntry: (...told) => reducers.forEach((each) => each.onEntry(...told)),
+    onKnown: (...told) => reducers.forEach((each) => each.onKnown(...told)),
+    onLost: (...told) => reducers.forEach((each) => each.onLost(...told)),
+  };
+}

@@ -1,0 +1,21 @@
+import type { TableEntry } from '../tables/table-mirror.ts';
+
+/** Of enum tcp_conntrack, linux/netfilter/nf_conntrack_tcp.h. Those from FIN_WAIT to CLOSE end a connection. */
+export const TCP_STATE = { SYN_SENT: 1, ESTABLISHED: 3, FIN_WAIT: 4, CLOSE: 8 } as const;
+
+/** A tracked connection, as `ConnectionMessage` of host/ctnetlink.ts describes it. */
+export interface ConnectionSeen extends TableEntry {
+  readonly client: string;
+  readonly server: string;
+  readonly tcpState: number | null;
+  readonly packets: readonly [number, number] | null;
+  readonly isByPacket: boolean;
+}
+
+/** 'lacking': a firewall with such an entry, or with none, would not let the session's packets pass. */
+export type Phase = 'lacking' | 'established' | 'ended';
+
+export function phaseOf(tcpState: number): Phase {
+  if (tcpState === TCP_STATE.ESTABLISHED) return 'established';
+  return tcpState >= TCP_STATE.FIN_WAIT && tcpState <= TCP_STATE.CLOSE ? 'ended' : 'lacking';
+}

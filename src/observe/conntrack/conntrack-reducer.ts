@@ -1,0 +1,122 @@
+import type { Topology } from '../../lab/topology.ts';
+import { inOrder, type AddressSeen, type SetSignal } from '../seen.ts';
+import { instance } from '../signal-path.ts';
+import type { TableReducer } from '../tables/table-mirror.ts';
+import { TCP_STATE, type ConnectionSeen } from './connection-seen.ts';
+import { trackingNodes, type ConntrackParams } from './conntrack.ts';
+import { PairSessions } from './pair-sessions.ts';
+
+interface Table {
+  /** by key: whether it is a connection of others. Said once, since addresses come and go */
+  readonly entries: Map<string, boolean>;
+  readonly sessions: Set<string>;
+  /** all that the node ever had; a pair has them in common */
+  readonly addresses: Set<string>;
+  isKnown: boolean;
+}
+
+/** Tracked connections and addresses in, the signals of conntrack.ts out (but for `invalid`, which is a counter of the kernel). */
+export class ConntrackReducer implements TableReducer<ConnectionSeen> {
+  readonly #id: string;
+  readonly #set: SetSignal;
+  readonly #tables = new Map<string, Table>();
+  readonly #pair: readonly string[];
+  readonly #sessions = new PairSessions();
+  /** up to when the lag has been told */
+  #lagToldNs = 0;
+  /** when a table of the pair was last dumped after a loss: of what was missing then, nobody knows since when */
+  #regainedNs = -Infinity;
+  #hasLost = false;
+  #isCounting = true;
+
+  constructor(id: string, params: ConntrackParams, topology: Topology, set: SetSignal) {
+    this.#id = id;
+    this.#set = inOrder(set);
+    this.#pair = params.pair ?? [];
+    const ofPair = new Set<string>();
+    for (const node of trackingNodes(params, topology)) {
+      const addresses = this.#pair.includes(node) ? ofPair : new Set<string>();
+      this.#tables.set(node, {
+        entries: new Map(),
+        sessions: new Set(),
+        addresses,
+        isKnown: false,
+      });
+    }
+  }
+
+  onAddress({ node, address }: AddressSeen): void {
+    this.#tables.get(node)?.addresses.add(address.replace(/\/.*/, ''));
+  }
+
+  /** One of the pair counts no packets: nobody knows which sessions it carries. */
+  onUncounted(): void {
+    this.#isCounting = false;
+  }
+
+  onEntry(node: string, entry: ConnectionSeen, tNs: number): void {
+    const table = this.#tables.get(node);
+    if (table === undefined) return;
+    const { entries, sessions, addresses } = table;
+    const { key, client, server, tcpState, present } = entry;
+    const isOfOthers = entries.get(key) ?? !(addresses.has(client) || addresses.has(server));
+    if (present) entries.set(key, isOfOthers);
+    else entries.delete(key);
+    if (present && isOfOthers && tcpState === TCP_STATE.ESTABLISHED) sessions.add(key);
+    else if (!present || tcpState !== null) sessions.delete(key);
+    this.#tellTable(node, table, tNs);
+    if (!isOfOthers || !this.#pair.includes(node)) return;
+    const oldestNs = this.#sessions.missingSinceNs;
+    this.#sessions.onEntry(node === this.#pair[0] ? 0 : 1, entry, tNs);
+    if (oldestNs !== this.#sessions.missingSinceNs) this.#tellLag(oldestNs, tNs);
+    this.#tellPair(tNs);
+  }
+
+  onKnown(node: string, tNs: number): void {
+    const table = this.#tables.get(node);
+    if (table === undefined) return;
+    this.#tellLag(this.#sessions.missingSinceNs, tNs);
+    if (this.#hasLost && !this.#isPairKnown()) this.#regainedNs = tNs;
+    table.isKnown = true;
+    this.#tellTable(node, table, tNs);
+    this.#tellPair(tNs);
+  }
+
+  onLost(node: string, tNs: number): void {
+    const table = this.#tables.get(node);
+    if (table === undefined) return;
+    this.#tellLag(this.#sessions.missingSinceNs, tNs);
+    table.isKnown = false;
+    this.#hasLost ||= this.#pair.includes(node);
+    this.#tellTable(node, table, tNs);
+    this.#tellPair(tNs);
+  }
+
+  #isPairKnown(): boolean {
+    return this.#pair.every((node) => this.#tables.get(node)?.isKnown);
+  }
+
+  #tellTable(node: string, { entries, sessions, isKnown }: Table, tNs: number): void {
+    this.#set(instance(`${this.#id}.entries`, node), isKnown ? entries.size : null, tNs);
+    this.#set(instance(`${this.#id}.sessions`, node), isKnown ? sessions.size : null, tNs);
+  }
+
+  #tellPair(tNs: number): void {
+    if (this.#pair.length === 0) return;
+    const { missing, survived } = this.#sessions;
+    const isKnown = this.#isPairKnown();
+    const isCounted = isKnown && this.#isCounting && !this.#hasLost;
+    this.#set(`${this.#id}.missing`, isKnown ? missing : null, tNs);
+    this.#set(`${this.#id}.survived`, isCounted ? survived : null, tNs);
+    if (!isKnown) this.#set(`${this.#id}.lag`, null, tNs);
+    else if (missing === 0) this.#set(`${this.#id}.lag`, 0, tNs);
+  }
+
+  /** An age grows, and a signal has steps: each step is told at its end, with the most that the age came to. */
+  #tellLag(oldestNs: number | undefined, tNs: number): void {
+    const fromNs = this.#lagToldNs;
+    this.#lagToldNs = Math.max(fromNs, tNs);
+    if (oldestNs === undefined || tNs <= fromNs || !this.#isPairKnown()) return;
+    this.#set(`${this.#id}.lag`, oldestNs > this.#regainedNs ? tNs - oldestNs : null, tNs, fromNs);
+  }
+}

@@ -1,0 +1,94 @@
+import { readFileSync } from 'node:fs';
+import { ChaosError, messageOf } from '../../errors.ts';
+import { ifThere } from '../../host/absent.ts';
+import {
+  countInvalidPackets,
+  decodeConnection,
+  listConnections,
+  subscribeToConnections,
+} from '../../host/ctnetlink.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { instance } from '../signal-path.ts';
+import { watchTables, type KernelTable } from '../tables/tables-run.ts';
+import type { StartWatch, WatchContext } from '../watch.ts';
+import { phaseOf, type ConnectionSeen } from './connection-seen.ts';
+import { ConntrackReducer } from './conntrack-reducer.ts';
+import { trackingNodes, type ConntrackParams } from './conntrack.ts';
+
+/** Polled as well: no event tells of counters, of an entry that has timed out, or of one that is older than every listener. */
+const CONNECTIONS: KernelTable<ConnectionSeen> = {
+  subscribe: subscribeToConnections,
+  dump: listConnections,
+  decode: (event) => [decodeConnection(event)],
+  hasChanged: ({ tcpState: before }, { tcpState: after }) =>
+    before !== null && after !== null && phaseOf(before) !== phaseOf(after),
+  mostEventsPerSecond: 20_000,
+};
+
+export const startConntrack: StartWatch<ConntrackParams> = (params, context) => {
+  const { id, lab, room } = context;
+  const nodes = trackingNodes(params, lab.topology);
+  const counters = nodes.map((node) => invalidCounter(lab.node(node), context));
+  const tellInvalid = (): void => {
+    for (const tell of counters) tell();
+  };
+  context.every(params.poll, tellInvalid, room.now());
+
+  const reducer = new ConntrackReducer(id, params, lab.topology, context.set);
+  const uncounted = (params.pair ?? [])
+    .filter((node) => !countsPackets(lab.node(node)))
+    .map(
+      (node) =>
+        `${node} counts no packets of connections: set its sysctl net.netfilter.nf_conntrack_acct to 1`,
+    );
+  if (uncounted.length > 0) reducer.onUncounted();
+  for (const why of uncounted) {
+    context.emit(room.now(), { type: 'notice', message: `${id}.survived is unknown. ${why}` });
+  }
+
+  const tables = watchTables({ ...CONNECTIONS, pollNs: params.poll }, nodes, reducer, context);
+  return {
+    onReport(report) {
+      tables.onReport(report);
+      if (report.type === 'address') reducer.onAddress(report);
+    },
+    known(toNs) {
+      tellInvalid();
+      return tables.known(toNs);
+    },
+    stop() {
+      counters.length = 0;
+      return tables.stop();
+    },
+  };
+};
+
+/** Gives what sets a node's signal `invalid`. */
+function invalidCounter(node: StartedNode, { id, room, set }: WatchContext): () => void {
+  let last = readInvalid(node);
+  let total = 0;
+  node.onNetnsReplaced?.(() => {
+    last = 0;
+  });
+  return () => {
+    const count = readInvalid(node);
+    total += count - last;
+    last = count;
+    set(instance(`${id}.invalid`, node.name), total, room.now());
+  };
+}
+
+function readInvalid(node: StartedNode): number {
+  try {
+    return node.inNet(countInvalidPackets);
+  } catch (cause) {
+    const message = `the kernel does not tell which connections ${node.name} tracks: ${messageOf(cause)}`;
+    const hint = '--kernel embedded, or as root: modprobe nf_conntrack_netlink';
+    throw new ChaosError('cannot-run-here', message, { cause, hint });
+  }
+}
+
+function countsPackets(node: StartedNode): boolean {
+  const path = '/proc/sys/net/netfilter/nf_conntrack_acct';
+  return node.inNet(() => ifThere(false, () => readFileSync(path, 'utf8').trim() === '1'));
+}

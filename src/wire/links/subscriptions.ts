@@ -1,0 +1,52 @@
+import { EPOLL, type Epoll } from '../../host/epoll.ts';
+import { libc } from '../../host/libc.ts';
+import { takeEvents } from '../../host/netlink-events.ts';
+import type { RoomReport } from '../room.ts';
+
+export interface SubscriptionsContext {
+  readonly epoll: Epoll;
+  readonly now: () => number;
+  readonly report: (report: RoomReport) => void;
+}
+
+/** Netlink sockets of observers. Netlink has no time stamps, so the thread that is never busy for long reads them. */
+export class RoomSubscriptions {
+  readonly #context: SubscriptionsContext;
+  /** by descriptor */
+  readonly #ids = new Map<number, string>();
+
+  constructor(context: SubscriptionsContext) {
+    this.#context = context;
+  }
+
+  add(id: string, fd: number): void {
+    this.#ids.set(fd, id);
+    this.#context.epoll.add(fd, EPOLL.IN);
+  }
+
+  has(fd: number): boolean {
+    return this.#ids.has(fd);
+  }
+
+  /** Report what waits in a socket. */
+  take(fd: number): void {
+    const id = this.#ids.get(fd);
+    if (id === undefined) return;
+    const { now, report } = this.#context;
+    const tNs = now();
+    const { bytes, isWhole } = takeEvents(fd);
+    if (bytes.length === 0 && isWhole) return;
+    // a small Buffer is a view of Node's pool, all of which would be sent
+    report({ type: 'netlink', id, tNs, bytes: new Uint8Array(bytes), isWhole });
+  }
+
+  remove(fd: number): void {
+    this.#ids.delete(fd);
+    this.#context.epoll.remove(fd);
+    libc.close(fd);
+  }
+
+  close(): void {
+    for (const fd of this.#ids.keys()) this.remove(fd);
+  }
+}

@@ -1,0 +1,156 @@
+import assert from 'node:assert/strict';
+import { fileURLToPath } from 'node:url';
+import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+import { eventsOf, stepsOf, valueAt } from './signal-steps.ts';
+import { witnessSeeds } from './witness-seeds.ts';
+
+const SCENARIO = fileURLToPath(new URL('tables/tables.yml', import.meta.url));
+const RESOLUTION_MS = 1;
+/** then a node is stopped, and its witness with it */
+const UNTIL_MS = 26_900;
+const FW_A = '02:00:00:00:00:0a';
+const OWNERS = { [FW_A]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
+
+/** Of `ip -timestamp monitor` and `bridge -timestamp monitor`. */
+function monitorLines(log) {
+  return [...log.matchAll(/^Timestamp: (.+) (\d+) usec\n(Deleted )?(.*)/gm)].map(
+    ([, date, us, deleted, text]) => ({ ms: Date.parse(`${date} UTC`) + us / 1000, deleted, text }),
+  );
+}
+
+/** Of `conntrack -E -o timestamp`. */
+function conntrackLines(log) {
+  const line =
+    /^\[([\d.]+)\]\s+\[(\w+)\] \w+ +(\d+) [\d ]*([A-Z_2]*) ?(src=.*?) (?:packets=|\[|src=)/gm;
+  return [...log.matchAll(line)].map(([, s, event, protocol, state, tuple]) => ({
+    ms: s * 1000,
+    key: `${protocol} ${tuple}`,
+    state,
+    deleted: event === 'DESTROY',
+  }));
+}
+
+/** The value that `read` gives after each line. */
+function replay(lines, read) {
+  return lines.map((line) => ({ ms: line.ms, value: read(line) }));
+}
+
+function changes(steps) {
+  return steps.filter(
+    ({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= 0 && ms < UNTIL_MS,
+  );
+}
+
+for (const seed of witnessSeeds) {
+  describe(`observers of the kernel's tables, seed ${seed}`, function () {
+    this.timeout(600_000);
+    let run, events, epochMs;
+    const logOf = (node) => run.serviceLogs[`${node}/cmd.log`];
+
+    before(async () => {
+      run = await chaosRun(SCENARIO, '--kernel', 'embedded', '--seed', String(seed));
+      events = eventsOf(run.logs[0]);
+      const marked = monitorLines(logOf('client')).find(({ text }) => text.includes('192.0.2.1'));
+      epochMs = marked.ms - stepsOf(events, 'mark.holders').find(({ value }) => value === 1).ms;
+    });
+
+    /** One for one, however brief: both hear every event of one kernel table, in one order. */
+    function assertSame(signal, witnessed) {
+      const ours = changes(stepsOf(events, signal));
+      const theirs = changes(witnessed.map(({ ms, value }) => ({ ms: ms - epochMs, value })));
+      assert.ok(theirs.length >= 4, `${signal} did not flap`);
+      assert.deepEqual(
+        ours.map(({ value }) => value),
+        theirs.map(({ value }) => value),
+        signal,
+      );
+      const offMs = Math.max(...ours.map(({ ms }, i) => Math.abs(ms - theirs[i].ms)));
+      assert.ok(offMs <= RESOLUTION_MS, `${signal} is off by ${offMs} ms`);
+    }
+
+    it('arp agrees with ip monitor, for IPv4 and IPv6', () => {
+      for (const [id, address] of Object.entries({ v4: '10.0.1.1', v6: 'fd01::1' })) {
+        const lines = monitorLines(logOf('client')).filter(({ text }) =>
+          text.startsWith(`${address} `),
+        );
+        const macs = replay(
+          lines,
+          ({ deleted, text }) => !deleted && /lladdr (\S+)/.exec(text)?.[1],
+        );
+        assertSame(
+          `${id}.owner["client"]`,
+          replay(macs, ({ value }) => (value ? (OWNERS[value] ?? 'other') : 'none')),
+        );
+        const moves = macs
+          .filter(({ value }) => value)
+          .filter(({ value }, i, all) => value !== all[i - 1]?.value);
+        assertSame(
+          `${id}.moves`,
+          moves.map(({ ms }, value) => ({ ms, value })),
+        );
+      }
+    });
+
+    it('arp agrees with bridge monitor', () => {
+      const lines = monitorLines(logOf('outside')).filter(
+        ({ text }) => !text.includes('permanent'),
+      );
+      const ports = new Map();
+      let moves = 0;
+      const tables = replay(lines, ({ deleted, text }) => {
+        const [mac, , port] = text.split(' ');
+        if (ports.has(mac) && ports.get(mac) !== port) moves += 1;
+        if (deleted) ports.delete(mac);
+        else ports.set(mac, port);
+        return { macs: ports.size, 'mac-moves': moves, port: ports.get(FW_A) ?? 'none' };
+      });
+      for (const name of ['macs', 'mac-moves', 'port']) {
+        assertSame(
+          `v4.${name}["outside"]`,
+          replay(tables, ({ value }) => value[name]),
+        );
+      }
+    });
+
+    it('conntrack agrees with conntrack -E', () => {
+      for (const node of ['fw-a', 'fw-b']) {
+        const states = new Map();
+        const tables = replay(conntrackLines(logOf(node)), ({ key, state, deleted }) => {
+          if (deleted) states.delete(key);
+          else states.set(key, state || states.get(key));
+          return [...states.values()];
+        });
+        assertSame(
+          `state.entries["${node}"]`,
+          replay(tables, ({ value }) => value.length),
+        );
+        assertSame(
+          `state.sessions["${node}"]`,
+          replay(tables, ({ value }) => value.filter((state) => state === 'ESTABLISHED').length),
+        );
+      }
+    });
+
+    it('the lag of conntrackd is the delay of its link', () => {
+      const lagMs = measure(onlyReport(run), 'lag');
+      assert.ok(Math.abs(lagMs - 30) <= RESOLUTION_MS, `${lagMs} ms`);
+    });
+
+    it('they tell of conflicts, survivors and a node without power', () => {
+      assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+    });
+
+    it('after a flood a table is known again, and its count of moves is not', () => {
+      const macs = stepsOf(events, 'v4.macs["outside"]').filter(({ ms }) => ms > 31_000);
+      assert.ok(macs.some(({ value }) => value === null));
+      assert.equal(macs.at(-1).value, valueAt(events, 'v4.macs["outside"]', 31) + 1);
+      assert.equal(valueAt(events, 'v4.mac-moves["outside"]', Infinity), null);
+    });
+
+    it('entries that came without an event make their time unknown', () => {
+      assert.ok(
+        events.some(({ type, source, t }) => type === 'gap' && source === 'state' && t > 31e9),
+      );
+    });
+  });
+}

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { arp } from '../../../../src/observe/arp/arp.ts';
+import { CachesReducer } from '../../../../src/observe/arp/caches-reducer.ts';
+import { MacTablesReducer } from '../../../../src/observe/arp/mac-tables-reducer.ts';
+import { addressSeen, Board, lab, linkSeen, S } from '../two-site-lab.ts';
+
+const address = '10.0.0.1';
+const [A, B, VIRTUAL] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:01:33'];
+
+describe('arp', () => {
+  it('refuses a MAC address that is none, and hosts without an address', () => {
+    assert.equal(arp.refuse({ mac: 'fw-a:eht1' }, lab).near, 'fw-a:eth1');
+    assert.deepEqual(arp.refuse({ nodes: ['r1'] }, lab).path, ['nodes']);
+    assert.match(arp.refuse({}, { ...lab, nodes: lab.nodes.slice(2) }).message, /no bridge/);
+  });
+});
+
+describe('CachesReducer', () => {
+  let board, reducer;
+  const learn = (host, mac) =>
+    reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
+  const hold = (end, present = true) =>
+    reducer.onAddress(addressSeen(1, end, `${address}/24`, present));
+  const seen = () =>
+    ['owner["r1"]', 'conflict', 'misled', 'moves'].map((name) => board.get(`gw.${name}`));
+
+  beforeEach(() => {
+    const nodes = ['r1', 'r2'];
+    board = new Board(arp.signals('gw', { address, nodes }, lab));
+    reducer = new CachesReducer('gw', address, nodes, board.set);
+    reducer.onLink(linkSeen(0, 'fw-a:eth1', { mac: A }));
+    reducer.onLink(linkSeen(0, 'fw-b:eth1', { mac: B }));
+    hold('fw-a:eth1');
+    for (const node of nodes) reducer.onKnown(node, 0);
+    learn('r1', A);
+  });
+
+  it('has a host misled until it follows the address, also by way of no answer', () => {
+    assert.deepEqual(seen(), ['fw-a', false, 0, 0]);
+    reducer.onLink(linkSeen(1, 'fw-a:eth1', { mac: A, gone: true }));
+    assert.deepEqual(seen(), ['fw-a', false, 1, 0]);
+    hold('fw-b:eth1');
+    assert.deepEqual(seen(), ['fw-a', true, 1, 0]);
+    learn('r1', '');
+    assert.deepEqual(seen(), ['none', false, 0, 0]);
+    learn('r1', B);
+    assert.deepEqual(seen(), ['fw-b', false, 0, 1]);
+  });
+
+  it('has a conflict when all hosts believe the same impostor', () => {
+    for (const host of ['r1', 'r2']) learn(host, '02:ca:06:00:00:01');
+    assert.deepEqual(seen(), ['other', true, 2, 1]);
+  });
+
+  it('gives a virtual MAC address to those that have the address', () => {
+    for (const end of ['fw-a:vrrp', 'fw-b:vrrp'])
+      reducer.onLink(linkSeen(1, end, { mac: VIRTUAL }));
+    learn('r1', VIRTUAL);
+    hold('fw-b:vrrp');
+    assert.deepEqual(seen(), ['several', true, 0, 1]);
+    hold('fw-a:eth1', false);
+    assert.deepEqual(seen(), ['fw-b', false, 0, 1]);
+  });
+
+  it('knows nothing of all while one cache is lost, and never again how many moves there were', () => {
+    reducer.onLost('r2', S);
+    learn('r1', B);
+    assert.deepEqual(seen(), ['fw-b', null, null, null]);
+    reducer.onKnown('r2', S);
+    assert.deepEqual(seen(), ['fw-b', true, 1, null]);
+  });
+});
+
+describe('MacTablesReducer', () => {
+  it('tells VLANs apart, and knows no table of a switch that is no Linux bridge', () => {
+    const board = new Board(arp.signals('l2', { mac: A }, lab));
+    const reducer = new MacTablesReducer('l2', { mac: A }, lab, board.set);
+    const learn = (key, index) =>
+      reducer.onEntry('sw-a', { key, address: null, mac: A, index, present: true }, S);
+    const seen = (node) =>
+      ['port', 'macs', 'mac-moves'].map((name) => board.get(`l2.${name}["${node}"]`));
+    reducer.onLink(linkSeen(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
+    reducer.onLink(linkSeen(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
+    reducer.onLink(linkSeen(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
+    for (const node of ['sw-a', 'sw-b']) reducer.onKnown(node, 0);
+    learn('vlan 10', 1);
+    learn('vlan 20', 9);
+    assert.deepEqual(seen('sw-a'), ['several', 1, 0]);
+    learn('vlan 10', 9);
+    assert.deepEqual(seen('sw-a'), ['other', 1, 1]);
+    assert.deepEqual(seen('sw-b'), [null, null, null]);
+  });
+});

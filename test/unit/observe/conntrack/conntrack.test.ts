@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { TCP_STATE } from '../../../../src/observe/conntrack/connection-seen.ts';
+import { ConntrackReducer } from '../../../../src/observe/conntrack/conntrack-reducer.ts';
+import { conntrack } from '../../../../src/observe/conntrack/conntrack.ts';
+import { addressSeen, Board, lab, S } from '../two-site-lab.ts';
+
+const { SYN_SENT, ESTABLISHED, FIN_WAIT, CLOSE } = TCP_STATE;
+const params = { pair: ['fw-a', 'fw-b'], poll: S };
+const SESSION = {
+  key: 'k',
+  client: '10.0.1.9',
+  server: '10.0.2.9',
+  tcpState: ESTABLISHED,
+  packets: null,
+  isByPacket: false,
+  present: true,
+};
+
+describe('conntrack', () => {
+  it('refuses a pair that is none, and a lab without firewalls', () => {
+    for (const pair of [['fw-a'], ['fw-a', 'fw-a'], ['fw-a', 'fw-b', 'r1']]) {
+      assert.match(conntrack.refuse({ pair }, lab).message, /is no pair/);
+    }
+    assert.match(conntrack.refuse({}, lab).message, /chaos\/firewall/);
+  });
+});
+
+describe('ConntrackReducer', () => {
+  let board, reducer;
+  const tell = (tS, node, more = {}) => reducer.onEntry(node, { ...SESSION, ...more }, tS * S);
+  const seen = (...names) => names.map((name) => board.get(`ct.${name}`));
+
+  beforeEach(() => {
+    board = new Board(conntrack.signals('ct', params, lab));
+    reducer = new ConntrackReducer('ct', params, lab, board.set);
+    for (const node of params.pair) reducer.onKnown(node, 0);
+  });
+
+  it('has a lag that grows at each poll until the copy comes', () => {
+    tell(1, 'fw-a');
+    reducer.onKnown('fw-a', 2 * S);
+    tell(2.5, 'fw-b');
+    assert.deepEqual(board.history('ct.lag').slice(-3), [[S, 1], [1.5 * S, 2], [0, 2.5]]); // prettier-ignore
+    assert.deepEqual(board.history('ct.missing').slice(-2), [[1, 1], [0, 2.5]]); // prettier-ignore
+  });
+
+  it('misses a session that was flushed, and none that has ended', () => {
+    for (const node of params.pair) tell(1, node);
+    tell(2, 'fw-a', { present: false });
+    assert.deepEqual(seen('missing'), [1]);
+    tell(3, 'fw-a', { tcpState: FIN_WAIT });
+    tell(4, 'fw-a', { present: false });
+    assert.deepEqual(seen('missing'), [0]);
+  });
+
+  it('does not take what is left of an earlier connection for a copy', () => {
+    for (const node of params.pair) tell(1, node, { tcpState: FIN_WAIT });
+    tell(2, 'fw-a', { tcpState: SYN_SENT, isByPacket: true });
+    tell(2, 'fw-a');
+    tell(3, 'fw-b', { tcpState: FIN_WAIT });
+    assert.deepEqual(seen('missing'), [1]);
+  });
+
+  it("leaves out the firewalls' own connections", () => {
+    reducer.onAddress(addressSeen(0, 'fw-b:eth1', `${SESSION.server}/24`));
+    tell(1, 'fw-a');
+    assert.deepEqual(seen('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
+  });
+
+  it('counts a survivor once, when it has been answered through the other one', () => {
+    tell(1, 'fw-a');
+    tell(2, 'fw-a', { packets: [5, 5], present: false });
+    tell(3, 'fw-b', { packets: [3, 0] });
+    tell(4, 'fw-b', { packets: [4, 1] });
+    tell(5, 'fw-b', { packets: [9, 9] });
+    assert.deepEqual(board.history('ct.survived').slice(-2), [[0, 0], [1, 4]]); // prettier-ignore
+  });
+
+  it('takes no reset for an answer', () => {
+    tell(1, 'fw-a', { packets: [5, 5] });
+    tell(2, 'fw-b', { packets: [1, 1], tcpState: CLOSE });
+    assert.deepEqual(seen('survived'), [0]);
+  });
+
+  it('knows no survivors without packet counters', () => {
+    reducer.onUncounted();
+    tell(1, 'fw-a');
+    assert.deepEqual(seen('survived', 'missing'), [null, 1]);
+  });
+
+  it('knows after lost events what is missing, and not since when', () => {
+    reducer.onLost('fw-a', S);
+    tell(2, 'fw-a');
+    assert.deepEqual(seen('entries["fw-a"]', 'missing', 'lag'), [null, null, null]);
+    for (const tS of [2, 3]) reducer.onKnown('fw-a', tS * S);
+    assert.deepEqual(seen('missing', 'lag', 'survived'), [1, null, null]);
+    tell(4, 'fw-b');
+    assert.deepEqual(seen('missing', 'lag', 'survived'), [0, 0, null]);
+  });
+});
