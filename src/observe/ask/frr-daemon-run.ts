@@ -3,7 +3,7 @@ import { skewFile } from '../../fault/clock-skew/clock-skew.ts';
 import type { StampConverter } from '../../host/clock.ts';
 import { SeqpacketReader } from '../../host/unix-socket.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import type { RoutingStep, RoutingTimers } from '../../record/routing-events.ts';
+import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../record/routing-events.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { Answer } from './daemon-session.ts';
 import { isKnownRelease, type FrrDialect, type NeighborRow } from './frr-dialect.ts';
@@ -12,6 +12,7 @@ import { StepReader } from './frr-steps.ts';
 import { FrrTable } from './frr-table.ts';
 import { FrrVty, vtyPath } from './frr-vty-run.ts';
 import { PATIENCE_POLLS } from './polling-run.ts';
+import { TimerReader } from './timer-reader.ts';
 
 export interface FrrDaemonContext {
   readonly stamps: StampConverter;
@@ -19,16 +20,16 @@ export interface FrrDaemonContext {
   readonly mayDebug: boolean;
   now(): number;
   emit(event: RoutingStep | RoutingTimers): void;
-  onTable(table: Answer<readonly NeighborRow[]>, sinceNs: number): void;
+  onTable(protocol: RoutingProtocol, table: Answer<readonly NeighborRow[]>, sinceNs: number): void;
   /** Its log cannot be relied on, so changes are only sure to be found by the next poll. */
-  onUnlogged(why: string): void;
+  onUnlogged(protocol: RoutingProtocol, why: string): void;
 }
 
 /** So many lines at once may have filled the socket. */
 const CROWDED_LINES = 64;
 
 /** The daemon went away in the middle of a conversation. */
-class Disconnected extends Error {}
+export class Disconnected extends Error {}
 
 /** What lasts as long as one process of the daemon. */
 interface Connection {
@@ -47,23 +48,24 @@ export class FrrDaemon {
   readonly #context: FrrDaemonContext;
   readonly #table: FrrTable<NeighborRow> | undefined;
   readonly #steps: StepReader;
+  readonly #timers: TimerReader;
   #connection: Connection | undefined;
   #conversation: Promise<void> | undefined;
   #question: { readonly askedNs: number; polls: number } | undefined;
   #wantsSteps = false;
   #isTableDue = false;
   #timersDue: 'no' | 'at-poll' | 'now' = 'no';
-  #toldTimers: ReadonlyMap<string, unknown> = new Map();
 
   constructor(node: StartedNode, dialect: FrrDialect, context: FrrDaemonContext) {
     this.#node = node;
     this.#dialect = dialect;
     this.#context = context;
     this.#steps = new StepReader(dialect.steps);
+    this.#timers = new TimerReader(dialect.timers);
     this.#table =
       dialect.table &&
       new FrrTable(dialect.table, {
-        onTable: (table, sinceNs) => context.onTable(table, sinceNs),
+        onTable: (table, sinceNs) => context.onTable(dialect.protocol, table, sinceNs),
         onDetected: (what, since) => {
           if (!this.#wantsSteps) return;
           this.#emitStep({ stage: 'detected', what, since });
@@ -157,7 +159,7 @@ export class FrrDaemon {
       ? await this.#listen(connection, path)
       : 'the lab was already running, so its debugs are left alone';
     if (this.#table !== undefined) this.#table.isLogged = whyUnlogged === undefined;
-    if (whyUnlogged !== undefined) this.#context.onUnlogged(whyUnlogged);
+    if (whyUnlogged !== undefined) this.#context.onUnlogged(this.#dialect.protocol, whyUnlogged);
     this.#isTableDue = true;
     if (this.#wantsSteps && this.#timersDue === 'no') this.#timersDue = 'at-poll';
     return connection;
@@ -194,19 +196,9 @@ export class FrrDaemon {
 
   async #askTimers(connection: Connection): Promise<void> {
     this.#timersDue = 'no';
-    const timers = new Map<string, RoutingTimers['timers'][number]>();
-    for (const [command, rules] of Object.entries(this.#dialect.timers)) {
-      const answer = await this.#ask(connection, command);
-      for (const rule of rules) {
-        const { name } = rule;
-        for (const valueNs of rule.readNs(answer))
-          timers.set(`${name} ${valueNs}`, { name, valueNs });
-      }
-    }
-    // an interface that is down shows no timers, which is no news
-    if ([...timers.keys()].every((key) => this.#toldTimers.has(key))) return;
-    this.#toldTimers = timers;
-    this.#context.emit({ type: 'routing-timers', ...this.#source, timers: [...timers.values()] });
+    const timers = await this.#timers.read((command) => this.#ask(connection, command));
+    if (timers !== undefined)
+      this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
   }
 
   async #give(connection: Connection, commands: readonly string[]): Promise<void> {

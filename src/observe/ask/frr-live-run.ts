@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { ifThere } from '../../host/absent.ts';
 import { monotonicNs, StampConverter } from '../../host/clock.ts';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
+import type { RoutingProtocol } from '../../record/routing-events.ts';
 import { bfdd } from '../bfd/frr-bfd.ts';
 import { bgpd } from '../bgp/frr-bgp.ts';
 import { isisd } from '../isis/frr-isis.ts';
@@ -9,12 +10,14 @@ import { ROUTING_RESOLUTION_NS } from '../lateness.ts';
 import { ospf6d, ospfd } from '../ospf/frr-ospf.ts';
 import { DEFAULT_POLL_NS } from '../parameters.ts';
 import type { Watch, WatchContext } from '../watch.ts';
+import { BirdDaemon } from './bird-daemon-run.ts';
 import type { Answer } from './daemon-session.ts';
-import { FrrDaemon } from './frr-daemon-run.ts';
+import { FrrDaemon, type FrrDaemonContext } from './frr-daemon-run.ts';
 import type { FrrDialect, NeighborRow } from './frr-dialect.ts';
 import { vtyDirectory } from './frr-vty-run.ts';
 import { zebra } from './frr-zebra.ts';
 import type { AnswerReducer } from './polling-run.ts';
+import { runsBird } from './router-nodes.ts';
 
 export interface FrrListening<Row extends NeighborRow> {
   readonly nodes: readonly string[];
@@ -31,23 +34,26 @@ export function followFrr(nodes: readonly string[], context: WatchContext): Watc
   return { stop: () => Promise.resolve(client.stop()) };
 }
 
-/** Follows these nodes, and feeds a reducer with the neighbour table of one of their daemons. */
+/** Follows these nodes, and feeds a reducer with the neighbour table of one of their daemons; of BIRD, that of the same protocol. */
 export function listenToFrr<Row extends NeighborRow>(
   { nodes, dialect, pollNs, reducer }: FrrListening<Row>,
   context: WatchContext,
 ): Watch {
-  const listener = { pollNs, reducer, context, isWarned: false };
+  const listener = { protocol: dialect.protocol, pollNs, reducer, context, isWarned: false };
   for (const node of nodes) clientOf(context).listen(node, dialect.daemon, listener);
   return followFrr(nodes, context);
 }
 
 const DIALECTS: readonly FrrDialect[] = [zebra, ospfd, ospf6d, isisd, bgpd, bfdd];
+/** one daemon for all protocols */
+const BIRD = 'bird';
 /** Tables of different daemons arrive out of order. They wait this long, and are handed on in the order of their stamps. */
 const REORDER_NS = 2 * ROUTING_RESOLUTION_NS;
 /** The timeline waits no longer for a daemon that stands still. */
 const START_WITHIN_MS = 5000;
 
 interface Listener {
+  readonly protocol: RoutingProtocol;
   readonly pollNs: number;
   readonly reducer: AnswerReducer<readonly NeighborRow[]>;
   readonly context: WatchContext;
@@ -56,13 +62,14 @@ interface Listener {
 
 interface Followed {
   readonly node: string;
-  readonly daemon: FrrDaemon;
+  readonly daemon: FrrDaemon | BirdDaemon;
   readonly listeners: Listener[];
-  whyUnlogged?: string;
+  readonly whyUnlogged: Map<RoutingProtocol, string>;
 }
 
 interface News {
   readonly of: Followed;
+  readonly protocol: RoutingProtocol;
   readonly table: Answer<readonly NeighborRow[]>;
   readonly sinceNs: number;
 }
@@ -102,13 +109,16 @@ class FrrClient {
   follow(name: string): void {
     if (this.#followed.has(name)) return;
     const node = this.#context.lab.node(name);
-    const daemons = DIALECTS.map((each) => [each.daemon, this.#newDaemon(node, each)] as const);
+    const daemons = runsBird(node.topology)
+      ? [[BIRD, this.#newDaemon(node, BIRD)] as const]
+      : DIALECTS.map((each) => [each.daemon, this.#newDaemon(node, each)] as const);
     this.#followed.set(name, new Map(daemons));
   }
 
   listen(node: string, daemon: string, listener: Listener): void {
     this.follow(node);
-    this.#followed.get(node)?.get(daemon)?.listeners.push(listener);
+    const daemons = this.#followed.get(node);
+    (daemons?.get(daemon) ?? daemons?.get(BIRD))?.listeners.push(listener);
     this.#pollEvery(listener.pollNs);
   }
 
@@ -120,29 +130,31 @@ class FrrClient {
     this.#handOn(Infinity);
   }
 
-  get #daemons(): readonly FrrDaemon[] {
+  get #daemons(): readonly Followed['daemon'][] {
     return [...this.#followed.values()].flatMap((ofNode) =>
       [...ofNode.values()].map(({ daemon }) => daemon),
     );
   }
 
-  #newDaemon(node: StartedNode, dialect: FrrDialect): Followed {
+  #newDaemon(node: StartedNode, dialect: FrrDialect | typeof BIRD): Followed {
     const { room, lab } = this.#context;
-    const daemon = new FrrDaemon(node, dialect, {
+    const context: FrrDaemonContext = {
       stamps: this.#stamps,
       mayDebug: lab.topology.attached === undefined,
       now: () => room.now(),
       emit: (event) => this.#context.emit(room.now(), event),
-      onTable: (table, sinceNs) => {
+      onTable: (protocol, table, sinceNs) => {
         if (followed.listeners.length === 0) return;
-        this.#news.push({ of: followed, table, sinceNs });
+        this.#news.push({ of: followed, protocol, table, sinceNs });
         this.#handOnLater();
       },
-      onUnlogged: (why) => {
-        followed.whyUnlogged = why;
+      onUnlogged: (protocol, why) => {
+        followed.whyUnlogged.set(protocol, why);
       },
-    });
-    const followed: Followed = { node: node.name, daemon, listeners: [] };
+    };
+    const daemon =
+      dialect === BIRD ? new BirdDaemon(node, context) : new FrrDaemon(node, dialect, context);
+    const followed: Followed = { node: node.name, daemon, listeners: [], whyUnlogged: new Map() };
     return followed;
   }
 
@@ -191,9 +203,10 @@ class FrrClient {
     const nowNs = this.#context.room.now();
     this.#news.sort((a, b) => a.sinceNs - b.sinceNs);
     const due = this.#news.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
-    for (const { of, table, sinceNs } of this.#news.splice(0, due)) {
-      for (const listener of of.listeners) {
-        if (of.whyUnlogged !== undefined) warn(listener, of.node, of.whyUnlogged);
+    for (const { of, protocol, table, sinceNs } of this.#news.splice(0, due)) {
+      const whyUnlogged = of.whyUnlogged.get(protocol);
+      for (const listener of of.listeners.filter((each) => each.protocol === protocol)) {
+        if (whyUnlogged !== undefined) warn(listener, of.node, whyUnlogged);
         listener.reducer.onAnswer(of.node, table, nowNs, sinceNs);
       }
     }

@@ -22,6 +22,6 @@ export function refuseFrrNodes(
 }
 
 /** Nodes of the FRR image, and others (firewalls, say) that are given a configuration for it. */
-function runsFrr({ mappedImage, binds }: TopologyNode): boolean {
+export function runsFrr({ mappedImage, binds }: TopologyNode): boolean {
   return mappedImage === 'frr' || binds.some(({ target }) => target.startsWith('/etc/frr/'));
 }

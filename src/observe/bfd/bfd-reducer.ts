@@ -1,6 +1,6 @@
 import { familyOf } from '../../ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { frrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes } from '../ask/router-nodes.ts';
 import { Peers } from '../peers.ts';
 import type { AddressSeen, SetSignal } from '../seen.ts';
 import { SessionReducer, type Session } from '../session-reducer.ts';
@@ -26,7 +26,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
     super(
       id,
       {
-        nodes: frrNodes(params.nodes, topology),
+        nodes: routerNodes(params.nodes, topology),
         pairs: bfdPairs(params, topology),
         states: BFD_STATES,
         signals: { count: 'sessions', all: 'up' },

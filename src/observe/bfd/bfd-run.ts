@@ -1,5 +1,5 @@
 import { listenToFrr } from '../ask/frr-live-run.ts';
-import { frrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes } from '../ask/router-nodes.ts';
 import type { StartWatch } from '../watch.ts';
 import { BfdReducer } from './bfd-reducer.ts';
 import type { BfdParams } from './bfd.ts';
@@ -8,7 +8,7 @@ import { bfdd } from './frr-bfd.ts';
 export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const { topology } = context.lab;
   const reducer = new BfdReducer(context.id, params, topology, context.set);
-  const nodes = frrNodes(params.nodes, topology);
+  const nodes = routerNodes(params.nodes, topology);
   return {
     ...listenToFrr({ nodes, dialect: bfdd, pollNs: params.poll, reducer }, context),
     onReport(report) {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { frrNodes, refuseFrrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes, refuseRouterNodes } from '../ask/router-nodes.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names, poll } from '../parameters.ts';
 import { sessionPairs } from '../peers.ts';
@@ -35,7 +35,7 @@ export const bfd: ObserverKind<BfdParams> = {
   about: 'BFD sessions, their detection times, and why they went down',
   schema: z.strictObject({
     nodes: names.describe(
-      'the routers (default: all that run FRR, with a `state` for those that a network joins)',
+      'the routers (default: all that run FRR or BIRD, with a `state` for those that a network joins)',
     ),
     poll: poll('daemon'),
   }),
@@ -77,7 +77,7 @@ export const bfd: ObserverKind<BfdParams> = {
       good: 'up',
       none: ['none', 'admin-down', 'down'],
     }),
-  refuse: ({ nodes }, topology) => refuseFrrNodes(nodes, topology),
+  refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
   load: async () => (await import('./bfd-run.ts')).startBfd,
 };
 
@@ -85,5 +85,5 @@ export function bfdPairs(
   { nodes }: BfdParams,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  return sessionPairs(frrNodes(nodes, topology), nodes !== undefined, topology);
+  return sessionPairs(routerNodes(nodes, topology), nodes !== undefined, topology);
 }

@@ -1,6 +1,6 @@
 import type { Topology } from '../../lab/topology.ts';
 import type { Answer } from '../ask/daemon-session.ts';
-import { frrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes, runsBird } from '../ask/router-nodes.ts';
 import { Peers } from '../peers.ts';
 import { inOrder, type AddressSeen, type SetSignal } from '../seen.ts';
 import { SessionReducer, type Drop, type Session } from '../session-reducer.ts';
@@ -61,16 +61,21 @@ export class BgpReducer extends SessionReducer<BgpSession> {
 
   constructor(id: string, params: BgpParams, topology: Topology, set: SetSignal) {
     const peers = new Peers(topology);
+    const birds = new Set(topology.nodes.filter(runsBird).map(({ name }) => name));
     super(
       id,
       {
-        nodes: frrNodes(params.nodes, topology),
+        nodes: routerNodes(params.nodes, topology),
         pairs: routerPairs(params, topology),
         states: SESSION_STATES,
         signals: { count: 'sessions', all: 'established' },
         isConfigured: true,
         peerOf: (node, { neighbor }) => peerOf(peers, node, neighbor),
-        sharedId: (_node, { connection }) => connection,
+        // BIRD tells the addresses of a connection, but not its ports
+        sharedId: (node, { neighbor, connection }) =>
+          birds.has(peerOf(peers, node, neighbor) ?? '')
+            ? connection.replace(/ \d+(?=,|$)/g, '')
+            : connection,
         details: {
           reason: (_up, last) => reasonOf(last),
           received: (up) => up.reduce((sum, { received }) => sum + received, 0),

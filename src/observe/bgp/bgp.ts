@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { frrNodes, refuseFrrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes, refuseRouterNodes } from '../ask/router-nodes.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names, poll } from '../parameters.ts';
 import { sessionPairs } from '../peers.ts';
@@ -45,7 +45,7 @@ export const bgp: ObserverKind<BgpParams> = {
   about: 'BGP sessions, by the word of the daemons at both ends',
   schema: z.strictObject({
     nodes: names.describe(
-      'the routers (default: all that run FRR, with a `state` for those that a network joins)',
+      'the routers (default: all that run FRR or BIRD, with a `state` for those that a network joins)',
     ),
     prefix: z
       .union([z.cidrv4(), z.cidrv6()], 'expected a prefix such as 10.0.0.0/24 or 2001:db8::/48')
@@ -79,7 +79,7 @@ export const bgp: ObserverKind<BgpParams> = {
       good: 'established',
       none: ['none', 'idle'],
     }),
-  refuse: ({ nodes }, topology) => refuseFrrNodes(nodes, topology),
+  refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
   load: async () => (await import('./bgp-run.ts')).startBgp,
 };
 
@@ -87,7 +87,7 @@ export function routerPairs(
   { nodes }: BgpParams,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  return sessionPairs(frrNodes(nodes, topology), nodes !== undefined, topology);
+  return sessionPairs(routerNodes(nodes, topology), nodes !== undefined, topology);
 }
 
 function sessionSignals(
@@ -123,7 +123,7 @@ function prefixSignals(id: string, params: BgpParams, topology: Topology): reado
   if (prefix === undefined) return [];
   const polled = { resolutionNs: params.poll, unit: '' };
   const sources = ['none', ...topology.nodes.map(({ name }) => name)];
-  return frrNodes(nodes, topology).flatMap((node): SignalSpec[] => [
+  return routerNodes(nodes, topology).flatMap((node): SignalSpec[] => [
     {
       ...polled,
       path: instance(`${id}.paths`, node),

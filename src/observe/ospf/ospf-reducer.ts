@@ -1,7 +1,7 @@
 import { groupBy } from '../../group-by.ts';
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
 import type { Answer } from '../ask/daemon-session.ts';
-import { frrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes } from '../ask/router-nodes.ts';
 import type { Frame, FrameBody, OspfDemands } from '../decode/frame.ts';
 import { joinedPairs, segments, wireEnds, type WireEnds } from '../lab-view.ts';
 import { REPORT_DELAY_NS } from '../lateness.ts';
@@ -54,12 +54,12 @@ export class OspfReducer {
   constructor(id: string, params: OspfParams, topology: Topology, set: SetSignal) {
     this.#id = id;
     this.#set = inOrder(set);
-    this.#pairs = joinedPairs(frrNodes(params.nodes, topology), topology);
+    this.#pairs = joinedPairs(routerNodes(params.nodes, topology), topology);
     this.#pairsOf = groupBy(this.#pairs, ([from]) => from);
-    this.#tally = new SessionTally(frrNodes(params.nodes, topology));
+    this.#tally = new SessionTally(routerNodes(params.nodes, topology));
     this.#places = new Places(topology);
     this.#version = params.version;
-    for (const node of frrNodes(params.nodes, topology)) this.#tables.set(node, null);
+    for (const node of routerNodes(params.nodes, topology)) this.#tables.set(node, null);
     this.#endsOf = wireEnds(topology);
     for (const [index, ends] of segments(topology).entries()) {
       for (const end of ends) this.#segmentOf.set(`${end.node}:${end.interface}`, index);
@@ -246,11 +246,13 @@ export class OspfReducer {
       if (!wanted(neighbor.state)) continue;
       const other = this.#nodeOf(node, neighbor);
       const answers = other === undefined ? undefined : this.#tables.get(other);
-      const mutual = answers?.some(
+      const mutual = answers?.find(
         (answer) => wanted(answer.state) && this.#isBetween([node, neighbor], [other, answer]),
       );
-      if (answers === null || mutual === false) continue;
-      const { address, localAddress, routerId } = neighbor;
+      if (answers !== undefined && mutual === undefined) continue;
+      const { address, routerId } = neighbor;
+      // BIRD does not say its own
+      const localAddress = neighbor.localAddress || (mutual?.address ?? '');
       // version 3 says no addresses: there the routers are the ends
       const ends = address === '' ? [node, other ?? routerId] : [localAddress, address];
       const [place = ''] = this.#placesOf(node, neighbor.interface);

@@ -1,5 +1,5 @@
 import { listenToFrr } from '../ask/frr-live-run.ts';
-import { frrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes } from '../ask/router-nodes.ts';
 import type { StartWatch } from '../watch.ts';
 import { ospf6d, ospfd } from './frr-ospf.ts';
 import { OspfReducer } from './ospf-reducer.ts';
@@ -8,7 +8,7 @@ import type { OspfParams } from './ospf.ts';
 export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const { topology } = context.lab;
   const reducer = new OspfReducer(context.id, params, topology, context.set);
-  const nodes = frrNodes(params.nodes, topology);
+  const nodes = routerNodes(params.nodes, topology);
   const dialect = params.version === 2 ? ospfd : ospf6d;
   return Promise.resolve({
     ...listenToFrr({ nodes, dialect, pollNs: params.poll, reducer }, context),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { frrNodes, refuseFrrNodes } from '../ask/frr-nodes.ts';
+import { routerNodes, refuseRouterNodes } from '../ask/router-nodes.ts';
 import { joinedPairs } from '../lab-view.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names, poll } from '../parameters.ts';
@@ -33,11 +33,11 @@ export const ospf: ObserverKind<OspfParams> = {
   name: 'ospf',
   about: 'OSPF adjacencies by the daemons themselves, and hellos on the wires',
   schema: z.strictObject({
-    nodes: names.describe('the routers (default: all that run FRR)'),
+    nodes: names.describe('the routers (default: all that run FRR or BIRD)'),
     version: z
       .union([z.literal(2), z.literal(3)], 'expected 2 or 3')
       .default(2)
-      .describe('3: OSPF for IPv6, of the daemon ospf6d (default 2)'),
+      .describe('3: OSPF for IPv6 (default 2)'),
     poll: poll('daemon'),
   }),
   example: 'core: { ospf: { poll: 1s } }',
@@ -57,7 +57,7 @@ export const ospf: ObserverKind<OspfParams> = {
         about: 'every adjacency that hellos announce, or that was Full before, is Full',
       },
     ];
-    for (const [from, to] of joinedPairs(frrNodes(params.nodes, topology), topology)) {
+    for (const [from, to] of joinedPairs(routerNodes(params.nodes, topology), topology)) {
       const path = instance(`${id}.state`, from, to);
       const about = `state of neighbour ${to} as ${from} sees it`;
       all.push({ ...LOGGED, path, valueType: 'state', states: NEIGHBOR_STATES, about });
@@ -74,10 +74,10 @@ export const ospf: ObserverKind<OspfParams> = {
   shows: (id, params, topology) =>
     shownOfNeighbours(
       `${id}.state`,
-      joinedPairs(frrNodes(params.nodes, topology), topology),
+      joinedPairs(routerNodes(params.nodes, topology), topology),
       NEIGHBOR_STATES,
       { good: 'full', none: ['none', 'down'] },
     ),
-  refuse: ({ nodes }, topology) => refuseFrrNodes(nodes, topology),
+  refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
   load: async () => (await import('./ospf-run.ts')).startOspf,
 };

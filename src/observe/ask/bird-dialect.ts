@@ -1,0 +1,65 @@
+import type { RoutingProtocol } from '../../record/routing-events.ts';
+import type { TickRule } from './bird-tick.ts';
+import type { NeighborRow, StepRule, TableDialect, TimerRule } from './frr-dialect.ts';
+
+export const PROTOCOLS = 'show protocols all';
+
+/** What BIRD calls a protocol: one BGP session, one OSPF process. */
+export interface BirdInstance {
+  readonly name: string;
+  /** 'BGP', 'OSPF', 'Kernel' */
+  readonly type: string;
+  /** its part of the answer to PROTOCOLS */
+  readonly text: string;
+}
+
+/** How one protocol of BIRD is made to talk, and what its words mean. Commands are given for each instance, with its name. */
+export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
+  readonly protocol: RoutingProtocol;
+  owns(instance: BirdInstance): boolean;
+  /** Its `debugs` are flags of the command `debug`. */
+  readonly table: TableDialect<Row>;
+  /** of a protocol whose messages do not tell every change */
+  readonly unlogged?: {
+    readonly why: string;
+    /** Did a neighbour go and come back between two answers? */
+    hasFlapped(before: string, after: string): boolean;
+  };
+  /** Finds in its table the seconds that are left of timers which change a neighbour's state. */
+  readonly countdown?: RegExp;
+  readonly tick?: TickRule;
+  readonly stepDebugs: readonly string[];
+  readonly steps: readonly StepRule[];
+  readonly timers: Readonly<Record<string, readonly TimerRule[]>>;
+}
+
+export function parseInstances(answer: string): readonly BirdInstance[] {
+  return answer.split(/\n(?=\S)/).map((text) => {
+    const [name = '', type = ''] = text.split(/\s+/, 2);
+    return { name, type, text };
+  });
+}
+
+/** Of 'uplink: Started', and of a channel's 'uplink.ipv4 > added'. */
+export function instanceOf(message: string): string | undefined {
+  return /^(\S+?)(?::|\.[\w-]+ [<>]) /.exec(message)?.[1];
+}
+
+/** The rows of tables that each stand under 'instance:', as that name and the groups of `row`. */
+export function instanceRows(answer: string, row: RegExp): readonly (readonly string[])[] {
+  let instance = '';
+  return answer.split('\n').flatMap((line) => {
+    instance = /^(\S+):$/.exec(line)?.[1] ?? instance;
+    const match = row.exec(line);
+    return match === null ? [] : [[instance, ...match.slice(1)]];
+  });
+}
+
+/** BIRD works out its column 'Since' anew for each answer, from two clocks. */
+const SINCE_JITTER_MS = 250;
+
+/** Do two values of the column 'Since' mean the same moment? Its format is the configuration's to choose. */
+export function isSameMoment(a: string, b: string): boolean {
+  const msOf = (since: string): number => Date.parse(`1970-01-01T${since.replace(/.* /, '')}Z`);
+  return a === b || Math.abs(msOf(a) - msOf(b)) < SINCE_JITTER_MS;
+}

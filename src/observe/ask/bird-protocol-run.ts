@@ -1,0 +1,106 @@
+import type { RoutingStep } from '../../record/routing-events.ts';
+import type { BirdDialect } from './bird-dialect.ts';
+import { TickFinder } from './bird-tick.ts';
+import type { FrrDaemonContext } from './frr-daemon-run.ts';
+import { MS, SECONDS, type NeighborRow } from './frr-dialect.ts';
+import { StepReader } from './frr-steps.ts';
+import { FrrTable } from './frr-table.ts';
+import { TimerReader } from './timer-reader.ts';
+
+/** Gives a command for each instance of the protocol. Null: it was refused. */
+type Ask = (command: string) => Promise<string | null>;
+
+/** The neighbours, steps and timers of one protocol of one BIRD. */
+export class BirdProtocol {
+  readonly dialect: BirdDialect;
+  readonly table: FrrTable<NeighborRow>;
+  readonly tick: TickFinder | undefined;
+  /** when the first timer of its table runs out, unless a neighbour is heard before */
+  deadlineNs = Infinity;
+  readonly #source: Pick<RoutingStep, 'node' | 'protocol'>;
+  readonly #context: FrrDaemonContext;
+  readonly #steps: StepReader;
+  readonly #timers: TimerReader;
+  #wantsSteps = false;
+  #areTimersDue = false;
+  #last = { answer: '', askedNs: 0 };
+
+  constructor(node: string, dialect: BirdDialect, context: FrrDaemonContext) {
+    this.dialect = dialect;
+    this.#source = { node, protocol: dialect.protocol };
+    this.#context = context;
+    this.tick = dialect.tick && new TickFinder(dialect.tick);
+    this.#steps = new StepReader(dialect.steps);
+    this.#timers = new TimerReader(dialect.timers);
+    this.table = new FrrTable(dialect.table, {
+      onTable: (table, sinceNs) => context.onTable(dialect.protocol, table, sinceNs),
+      onDetected: (what, since) => {
+        this.#emitStep({ stage: 'detected', what, since });
+        // sessions negotiate theirs
+        this.#areTimersDue = true;
+      },
+    });
+  }
+
+  get debugs(): readonly string[] {
+    return [...this.dialect.table.debugs, ...(this.#wantsSteps ? this.dialect.stepDebugs : [])];
+  }
+
+  startSteps(): void {
+    this.#wantsSteps = true;
+  }
+
+  /** @param whyUnlogged why no messages will come, if so */
+  onConnected(whyUnlogged: string | undefined): void {
+    this.table.isLogged = whyUnlogged === undefined && this.dialect.unlogged === undefined;
+    if (whyUnlogged !== undefined) this.#context.onUnlogged(this.dialect.protocol, whyUnlogged);
+    this.#last = { answer: '', askedNs: 0 };
+    this.onConfigured();
+  }
+
+  onConfigured(): void {
+    if (this.#wantsSteps) this.tick?.search(this.#context.now());
+    this.#areTimersDue = true;
+  }
+
+  onMessage(message: string, tNs: number): void {
+    this.table.onLine(message, tNs);
+    if (!this.#wantsSteps) return;
+    this.tick?.onMessage(message, tNs);
+    const step = this.#steps.read(message, tNs);
+    if (step !== undefined) this.#emitStep(step);
+  }
+
+  /** Asks for its table, and for its timers where they may have changed. */
+  async update(askedNs: number, ask: Ask): Promise<void> {
+    const { protocol, table, unlogged, countdown } = this.dialect;
+    const answer = await ask(table.command);
+    const nowNs = this.#context.now();
+    this.deadlineNs = nowNs + (countdown && answer ? leastLeftNs(answer, countdown) : Infinity);
+    if (answer === null) return this.table.onSilence(askedNs);
+    if (unlogged !== undefined && answer !== '') {
+      this.#context.onUnlogged(protocol, unlogged.why);
+      if (unlogged.hasFlapped(this.#last.answer, answer)) this.table.onSilence(this.#last.askedNs);
+      this.#last = { answer, askedNs };
+    }
+    this.table.onAnswer(answer, nowNs);
+    if (this.#wantsSteps && this.#areTimersDue) await this.#tellTimers(ask);
+  }
+
+  async #tellTimers(ask: Ask): Promise<void> {
+    this.#areTimersDue = false;
+    const timers = await this.#timers.read(async (command) => (await ask(command)) ?? '');
+    if (timers !== undefined)
+      this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
+  }
+
+  #emitStep(step: Pick<RoutingStep, 'stage' | 'what' | 'since'>): void {
+    if (this.#wantsSteps) this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
+  }
+}
+
+/** Tables round down to milliseconds. */
+function leastLeftNs(answer: string, countdown: RegExp): number {
+  const seconds = [...answer.matchAll(countdown)].map(([, left]) => Number(left));
+  return Math.min(...seconds) * SECONDS + 2 * MS;
+}

@@ -1,0 +1,37 @@
+import type { Topology, TopologyNode } from '../../lab/topology.ts';
+import type { Refusal } from '../../scenario/refusal.ts';
+import { refuseNodes } from '../lab-view.ts';
+import { runsFrr } from './frr-nodes.ts';
+
+/** The routers whose daemons are asked: those that a scenario names, or all that run FRR or BIRD. */
+export function routerNodes(
+  named: readonly string[] | undefined,
+  topology: Topology,
+): readonly string[] {
+  return named ?? topology.nodes.filter(isRouter).map(({ name }) => name);
+}
+
+/** What is wrong with the parameter `nodes` of an observer that asks FRR and BIRD. */
+export function refuseRouterNodes(
+  named: readonly string[] | undefined,
+  topology: Topology,
+): Refusal | undefined {
+  if (routerNodes(named, topology).length === 0) {
+    return { message: 'no node of the lab runs FRR or BIRD' };
+  }
+  return refuseNodes(named, topology, ['nodes'], (node) =>
+    isRouter(node)
+      ? undefined
+      : `'${node.name}' runs no FRR or BIRD (its image is '${node.image}')`,
+  );
+}
+
+/** Nodes of the BIRD image, and others that are given a configuration for it. Of a node with both, FRR is asked. */
+export function runsBird(node: TopologyNode): boolean {
+  const isConfigured = node.binds.some(({ target }) => /\/etc\/bird(?:\/|\.conf$|$)/.test(target));
+  return (node.mappedImage === 'bird' || isConfigured) && !runsFrr(node);
+}
+
+function isRouter(node: TopologyNode): boolean {
+  return runsFrr(node) || runsBird(node);
+}

@@ -1,0 +1,104 @@
+import { familyOf } from '../../ip-address.ts';
+import { instanceRows, type BirdDialect } from '../ask/bird-dialect.ts';
+import { SECONDS, textTimer, type Change } from '../ask/frr-dialect.ts';
+import type { OspfNeighbor } from './ospf-neighbors.ts';
+import { NEIGHBOR_STATES, type NeighborState } from './ospf.ts';
+
+interface BirdNeighbor extends OspfNeighbor {
+  readonly instance: string;
+}
+
+/** router id, priority, state/role, time until it is dead, interface, address */
+const NEIGHBOR_ROW = /^([\d.]+)\s+\d+\s+([\w-]+)\/\w+\s+\S+\s+(\S+)\s+(\S+)/;
+const STATE_LINE = /^(\S+): Neighbor (\S+) on (\S+) changed state from (\S+) to (\S+)/;
+/** by the message before the change */
+const REASONS: readonly (readonly [RegExp, string])[] = [
+  [/: Inactivity timer expired/, 'dead interval over'],
+  [/: BFD session down/, 'BFD down'],
+  [/: Removing interface/, 'interface down'],
+];
+
+/** BIRD forgets a neighbour that is Down. */
+function stateOf(name: string): NeighborState {
+  if (name === 'Down') return 'none';
+  return (
+    NEIGHBOR_STATES.find((state) => state === name.toLowerCase().replace('2', 'two')) ?? 'none'
+  );
+}
+
+function parseNeighbors(answer: string, version: 2 | 3): readonly BirdNeighbor[] {
+  return instanceRows(answer, NEIGHBOR_ROW).flatMap(
+    ([instance = '', routerId = '', state = '', name = '', address = '']) => {
+      // OSPFv3 that carries IPv4 (RFC 5838)
+      if (version === 2 && familyOf(address) === 'ipv6') return [];
+      return {
+        instance,
+        routerId,
+        address: version === 2 ? address : '',
+        interface: name,
+        localAddress: '',
+        state: stateOf(state),
+      };
+    },
+  );
+}
+
+function reader(): (line: string) => Change<BirdNeighbor> | undefined {
+  let previous = '';
+  return (line) => {
+    const cause = previous;
+    previous = line;
+    const [, instance, routerId, name, from = '', to = ''] = STATE_LINE.exec(line) ?? [];
+    if (instance === undefined) return undefined;
+    const reason = REASONS.find(([words]) => words.test(cause))?.[1];
+    return {
+      key: [instance, routerId, name].join(' '),
+      from: stateOf(from),
+      to: stateOf(to),
+      reason,
+    };
+  };
+}
+
+/** Stub interfaces show timers too, which decide nothing. */
+function interfaceTimer(label: string): RegExp {
+  return new RegExp(`State: (?!Loopback|Down)\\w+\\n(?:\\t.*\\n)*?\\t${label} timer: (\\d+)`, 'g');
+}
+
+export function birdOspf(version: 2 | 3): BirdDialect<BirdNeighbor> {
+  return {
+    protocol: version === 2 ? 'ospf' : 'ospf6',
+    owns: ({ type, text }) => type === 'OSPF' && /^ +Channel ipv6/m.test(text) === (version === 3),
+    table: {
+      debugs: ['states', 'events'],
+      command: 'show ospf neighbors',
+      up: 'full',
+      parse: (answer) => parseNeighbors(answer, version),
+      keyOf: (row) => `${row.instance} ${row.routerId} ${row.interface}`,
+      nameOf: (row) => `neighbour ${row.routerId} on ${row.interface}`,
+      reader,
+    },
+    countdown: /(?<!Down)\/\w+\s+([\d.]+)\t/g,
+    tick: {
+      awaited: /: Scheduling routing table| changed state from /,
+      ticked: /: (?:Updating \w+ state|Starting routing table calculation)/,
+    },
+    stepDebugs: [],
+    steps: [
+      {
+        stage: 'flooded',
+        line: /: (?:Installing|Originating|Flushing) LSA: .* Rt: ([\d.]+)/,
+        what: ([, router = '']) => `an LSA of ${router} changed`,
+      },
+      { stage: 'computed', line: /: Starting routing table calculation$/, what: () => 'SPF ran' },
+    ],
+    timers: {
+      'show ospf interface': [
+        textTimer('hello', interfaceTimer('Hello'), SECONDS),
+        textTimer('dead', interfaceTimer('Dead'), SECONDS),
+        textTimer('retransmit', interfaceTimer('Retransmit'), SECONDS),
+      ],
+      'show ospf': [textTimer('SPF tick', /scheduler tick: (\d+)/g, SECONDS)],
+    },
+  };
+}

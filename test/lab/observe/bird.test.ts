@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { chaosRun } from '../run/chaos-run.ts';
+import { assertWitnessed, epochMs, eventsOf, stepsOf, valueAt } from './signal-steps.ts';
+import { witnessSeeds } from './witness-seeds.ts';
+
+const UP = ['full', 'established', 'up'];
+/** A signal, the lines of BIRD's own log that witness it, and its resolution in ms. */
+const WITNESSED = [
+  ['four.state["b1","b2"]', 'four: Neighbor 10.255.0.2 .* to (\\S+)', 10],
+  ['four.state["b1","f3"]', 'four: Neighbor 10.255.0.3 .* to (\\S+)', 10],
+  ['six.state["b1","b2"]', 'six: Neighbor 10.255.0.2 .* to (\\S+)', 10],
+  ['edge.state["b1","b2"]', 'b2: State changed to (\\S+)', 10],
+  ['edge.state["b1","f3"]', 'f3: State changed to (\\S+)', 10],
+  ['fast.state["b1","b2"]', 'bfd1: Session to fd00:12::2 .*?(\\S+)', 1010],
+  ['fast.state["b1","f3"]', 'bfd1: Session to 10.0.13.3 .*?(\\S+)', 1010],
+];
+
+for (const seed of witnessSeeds) {
+  describe(`BIRD beside FRR, seed ${seed}`, function () {
+    this.timeout(600_000);
+    let run, events;
+    const assertAt = (seconds, expected) => {
+      const values = Object.keys(expected).map((signal) => [
+        signal,
+        valueAt(events, signal, seconds),
+      ]);
+      assert.deepEqual(Object.fromEntries(values), expected, `at ${seconds} s`);
+    };
+
+    before(async () => {
+      run = await chaosRun(
+        'test/lab/observe/bird/flaps.yml',
+        '--kernel',
+        'embedded',
+        '--seed',
+        String(seed),
+      );
+      assert.equal(run.code, 0, run.output);
+      events = eventsOf(run.logs[0]);
+    });
+
+    it('has the flaps that the daemon has written to its log', () => {
+      for (const [what, line, resolutionMs] of WITNESSED) {
+        const lines = run.serviceLogs['b1/bird.log'].matchAll(
+          new RegExp(`^(\\S+) <TRACE> ${line}$`, 'gm'),
+        );
+        const witnessed = [...lines]
+          .filter(([, , word]) => word !== 'reconfigured')
+          .map(([, stamp, state]) => ({
+            value: UP.includes(state.toLowerCase()),
+            ms: stamp * 1000 - epochMs(events),
+          }));
+        const observed = stepsOf(events, what).map(({ value, ms }) => ({
+          value: value && UP.includes(value),
+          ms,
+        }));
+        assertWitnessed(observed, witnessed, { what, untilMs: 33_000, resolutionMs });
+      }
+    });
+
+    it('counts each session once, with its prefixes, at the start and after all restarts', () => {
+      for (const seconds of [0, Infinity]) {
+        assertAt(seconds, {
+          'four.neighbors': 2,
+          'six.neighbors': 1,
+          'edge.sessions': 2,
+          'fast.sessions': 2,
+          'fast.detection-time["b1","b2"]': 900e6,
+          'edge.received["b1","b2"]': 2,
+          'edge.sent["b1","f3"]': 1,
+          'edge.via["b1"]': 'b2',
+          'edge.as-path-length["b1"]': 1,
+          'edge.via["b2"]': 'b2',
+        });
+      }
+    });
+
+    it('tells why a session went', () => {
+      assertAt(3.1, {
+        'edge.reason["b1","b2"]': 'bfd',
+        'edge.reason["b1","f3"]': 'unreachable',
+        'edge.flaps["b1","b2"]': 1,
+        'edge.paths["b1"]': 0,
+        'fast.diagnostic["b1","b2"]': null,
+      });
+    });
+
+    it('knows nothing of a frozen daemon, and that a dead one has no sessions', () => {
+      const all = (value) => Object.fromEntries(WITNESSED.map(([signal]) => [signal, value]));
+      assertAt(36.1, all(null));
+      assertAt(39.9, all(null));
+      assertAt(46.1, all('none'));
+      assertAt(53.5, { 'edge.state["b2","b1"]': 'none', 'edge.established': false });
+    });
+
+    it('dates each run of SPF as the log does, though BIRD holds such messages back', () => {
+      const lines = run.serviceLogs['b1/bird.log'].matchAll(
+        /^(\S+) <TRACE> four: Starting routing table calculation$/gm,
+      );
+      const witnessed = [...lines]
+        .map(([, stamp], value) => ({ value, ms: stamp * 1000 - epochMs(events) }))
+        .filter(({ ms }) => ms > 1000);
+      const observed = events
+        .filter(
+          ({ node, protocol, stage, since }) =>
+            node === 'b1' && protocol === 'ospf' && stage === 'computed' && since > 1e9,
+        )
+        .map(({ since }, i) => ({ value: witnessed[i]?.value, ms: since / 1e6 }));
+      assertWitnessed(observed, witnessed, { what: 'SPF', untilMs: 33_000, resolutionMs: 15 });
+    });
+
+    it('logs steps and timers', () => {
+      const own = (type) => events.filter((event) => event.type === type && event.node === 'b1');
+      const steps = new Set(
+        own('routing-step').map(({ protocol, stage }) => `${protocol} ${stage}`),
+      );
+      const stages = ['ospf', 'ospf6', 'bgp'].flatMap((protocol) =>
+        ['detected', 'flooded', 'computed'].map((stage) => `${protocol} ${stage}`),
+      );
+      assert.deepEqual(steps, new Set([...stages, 'bfd detected']));
+      const timers = own('routing-timers').flatMap(({ protocol, timers }) =>
+        timers.map(({ name, valueNs }) => `${protocol} ${name} ${valueNs / 1e9}`),
+      );
+      for (const timer of [
+        'ospf dead 4',
+        'ospf6 dead 3',
+        'ospf SPF tick 1',
+        'bgp hold 9',
+        'bfd detection time 0.9',
+      ]) {
+        assert.ok(timers.includes(timer), timers.join());
+      }
+    });
+  });
+}

@@ -1,0 +1,26 @@
+name: bird-flaps
+about: both links of a BIRD flap while it is reconfigured; then it freezes, dies and boots
+lab: bird.clab.yml
+observe:
+  four: { ospf: {} }
+  six: { ospf: { version: 3 } }
+  edge: { bgp: { prefix: '2001:db8:2::/48' } }
+  fast: { bfd: {} }
+ready: { hold: 2s, that: [four.full, six.full, edge.established, fast.up] }
+timeline:
+  - { id: clock, at: 0s, act: { as: b1, argv: [date, +%s%3N] } }
+  - { id: reload, at: 500ms, act: { as: b1, argv: [birdc, configure] } }
+  - id: silence
+    at: 1s
+    for: 24s
+    flap: { on: 'uniform(4100ms, 5s)', off: 'uniform(2s, 5s)' }
+    black-hole: { link: b1~b2 }
+  - id: cuts
+    at: 1s
+    for: 24s
+    flap: { on: 'uniform(1100ms, 2s)', off: 'uniform(2s, 6s)' }
+    carrier-loss: { link: b1~f3 }
+  - { id: frozen, at: 35s, for: 5s, pause: { node: b1, service: bird } }
+  - { id: dead, at: 46s, for: 2s, kill: { node: b1, service: bird } }
+  - { id: dark, at: 53s, for: 2s, node-stop: { node: b2 } }
+recovery: { until: ready, at-most: 60s }

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { birdBfd } from '../../../../src/observe/bfd/bird-bfd.ts';
+
+const upSince = (since) =>
+  `bfd1:\nfd00:12::2                eth1       Up         ${since}    0.300    0.900\n`;
+
+describe('BFD sessions of BIRD', () => {
+  it('have flapped between two answers where their time has moved by more than its jitter', () => {
+    const hasFlapped = (a, b) => birdBfd.unlogged.hasFlapped(upSince(a), upSince(b));
+    assert.equal(hasFlapped('22:13:20.999', '22:13:21.000'), false);
+    assert.equal(hasFlapped('22:13:20.806', '22:13:22.100'), true);
+    assert.equal(hasFlapped('2023-11-14 22:13:20', '2023-11-14 22:13:20'), false);
+    assert.equal(hasFlapped('2023-11-14 22:13:20', '2023-11-14 22:13:25'), true);
+  });
+});
