@@ -88,6 +88,8 @@ const LAYERS = [
     packages: `${PURE} preact @preact/signals simple-statistics`,
     node: 'crypto',
   },
+  // which steps a failure depends on: plans of trials, and what their results prove
+  { name: 'why', files: /^why\//, may: `${CORE} fault plan check` },
   // frames of a run as a file for Wireshark
   { name: 'capture', files: /^capture\//, may: 'want events' },
   { name: 'service', files: /^service\//, may: 'topology lab-api' },
@@ -139,7 +141,7 @@ const LAYERS = [
   {
     name: 'runner',
     files: /^runner\//,
-    may: `${CORE} record plan check report history capture fault clab lab image service kernel host undo`,
+    may: `${CORE} record plan check report history why capture fault clab lab image service kernel host undo`,
     packages: `${PURE} tinyglobby`,
     node: '*',
   },

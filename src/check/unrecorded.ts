@@ -34,6 +34,8 @@ function missingOf(step: PlannedStep, left: Left): readonly string[] {
   const missing: string[] = [];
   if (!left.edges.has('start') || !left.edges.has('end')) missing.push('when the window was');
   if (step.act !== undefined) return left.hasActed ? missing : [...missing, 'what came'];
+  // `chaos why` has left it out
+  if (step.faults.length === 0) return missing;
   if (!left.edges.has('on') || !left.edges.has('off'))
     missing.push('when the faults were in force');
   for (const [index, { target, live }] of step.faults.entries()) {

@@ -152,6 +152,11 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./command/replay.ts')).command,
   },
   {
+    name: 'why',
+    about: 'find the step without which a failed check holds',
+    load: async () => (await import('./command/why.ts')).command,
+  },
+  {
     name: 'pcap',
     about: 'write the frames of a run for Wireshark, with what faults did to each',
     load: async () => (await import('./command/pcap.ts')).command,

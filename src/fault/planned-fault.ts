@@ -20,6 +20,8 @@ export interface PlannedFault {
   readonly live?: LiveTarget;
   /** what chance has decided of the target, when the plan was made */
   readonly picked?: readonly PickedTarget[];
+  /** of a fault taken over from another run: the seed and the place in its step by which its bursts were drawn there */
+  readonly drawnAs?: { readonly seed: number; readonly index: number };
 }
 
 /** `end: {now: gw.master}` */

@@ -35,6 +35,9 @@ export const SPARE_FILE = '.spare';
 /** Where a run is made again for its frames, as long as that takes. */
 export const FRAMES_REPLAY = '.replay';
 
+/** Where `chaos why` keeps its runs. */
+export const TRIALS = '.why';
+
 /** Of a run that is done, while the loop that it belongs to is not. */
 export const UNFINISHED_LOOP = 'unfinished-loop';
 
@@ -74,6 +77,7 @@ const OWN_FILES = [
   ...RECORD_FILES,
   'events.ndjson.gz.new',
   FRAMES_REPLAY,
+  TRIALS,
   'frames.pcapng',
   'control.sock',
   'chaos-lab',

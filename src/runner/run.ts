@@ -31,6 +31,8 @@ export interface AskedRun extends Pick<
   readonly home?: Home | undefined;
   /** an earlier run, whose images are taken where they are still here */
   readonly repeats?: RunFile;
+  /** one of `chaos why`: a lab host does not keep it among its runs */
+  readonly isTrial?: boolean;
   /** keep every frame */
   readonly keepsFrames?: boolean;
   /** when the command began that makes this run and maybe others, ISO 8601; default: with it */

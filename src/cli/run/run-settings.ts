@@ -119,7 +119,7 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
   },
 };
 
-const wholeNumber = z
+export const wholeNumber: z.ZodType<number, string> = z
   .string()
   .regex(/^\d{1,15}$/, {
     error: ({ input }) => `a whole number is expected, not ${JSON.stringify(input)}`,

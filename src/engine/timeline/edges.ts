@@ -78,8 +78,15 @@ function addFault(
     }
     return;
   }
+  const drawn = planned.drawnAs ?? { seed, index };
   for (const direction of planned.target.directions) {
-    const random = randomStream(seed, step.id, String(index), direction.link, direction.direction);
+    const random = randomStream(
+      drawn.seed,
+      step.id,
+      String(drawn.index),
+      direction.link,
+      direction.direction,
+    );
     for (const span of spans) {
       const phases = kind.phases?.(planned.params, direction, fault, span, random);
       const steady = kind.wants(planned.params, direction, fault);

@@ -120,7 +120,8 @@ export class LabHost implements LabPlace, Runner, AsyncDisposable {
     out: string | undefined,
     follow: Follow,
   ): Promise<FinishedRun> {
-    const { connection, reports } = this;
+    const { connection } = this;
+    const reports = asked.isTrial === true ? null : this.reports;
     using news = connection.open('run', { asked: await this.sendRun(asked, caller), reports });
     using _forwarded = connection.forward(caller.interrupts, news);
     const finished = await followRun(connection, news, { caller, out, follow });

@@ -6,13 +6,18 @@ import { readRunFile } from '../run-directory.ts';
 import type { AskedRun } from '../run.ts';
 import { withSources } from '../../lab/clab/plan-copies.ts';
 
-/**
- * The run of a directory once more, from what that holds: nothing is read from where the scenario was.
- * @throws ChaosError 'usage' for a run that never gives the same bytes again
- */
-export function readReplay(directory: string): AskedRun & { readonly repeats: RunFile } {
+export type RunAgain = AskedRun & { readonly repeats: RunFile };
+
+/** @throws ChaosError 'usage' for a run that never gives the same bytes again */
+export function readReplay(directory: string): RunAgain {
+  const again = readRunAgain(directory);
+  checkRepeatable(again.repeats, directory);
+  return again;
+}
+
+/** The run of a directory once more, from what that holds: nothing is read from where the scenario was. */
+export function readRunAgain(directory: string): RunAgain {
   const repeats = readRunFile(directory);
-  checkRepeatable(repeats, directory);
   const { plan, scenarioText, labText, noFaults, pauseAt, driver, kernel, clock } = repeats;
   const root = resolve(directory);
   const topology = withSources(plan.topology, (source) => join(root, source));
@@ -20,9 +25,14 @@ export function readReplay(directory: string): AskedRun & { readonly repeats: Ru
     ...{ repeats, scenarioText, labText, noFaults, pauseAt },
     name: `replay-${plan.name}-${String(plan.seed)}`,
     plan: { ...plan, topology },
-    place: { driver, kernel, clock, docker: 'auto' },
+    place: { driver, kernel, clock, docker: dockerOf(repeats) },
     command: repeats.command,
   };
+}
+
+function dockerOf({ driver, docker }: RunFile): AskedRun['place']['docker'] {
+  if (driver !== 'containerlab' || docker == null) return 'auto';
+  return docker.place === 'host' ? 'host' : 'own';
 }
 
 function checkRepeatable({ clock, driver }: RunFile, directory: string): void {

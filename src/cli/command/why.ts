@@ -1,0 +1,119 @@
+import { basename } from 'node:path';
+import { z } from 'zod';
+import { jsonText } from '../../errors.ts';
+import { printable } from '../../report/paint.ts';
+import { explainFailure, type Explanation } from '../../runner/explain-failure.ts';
+import { readFailure, type Failure } from '../../runner/read/failure.ts';
+import { thisMachine } from '../../runner/run.ts';
+import { NotCleanError, TrialRuns } from '../../runner/trial-runs.ts';
+import { tallyText, trialName } from '../../why/finding-text.ts';
+import { worstSample, type Sample } from '../../why/trial.ts';
+import { defineCommand, type Command } from '../command.ts';
+import { EXIT } from '../exit-code.ts';
+import { callerOf, ProcessSignals } from '../process-signals.ts';
+import { wholeNumber } from '../run/run-settings.ts';
+import { table } from '../table.ts';
+
+const schema = z.object({
+  run: z.string(),
+  check: z.string().optional(),
+  tries: wholeNumber
+    .pipe(
+      z.number().min(3, 'at least 3: fewer cannot tell a cause from luck').max(100, 'at most 100'),
+    )
+    .default(3),
+  json: z.boolean().default(false),
+  quiet: z.boolean().default(false),
+});
+
+const EXIT_CODES: Readonly<Record<Explanation['answer'], number>> = {
+  needed: EXIT.pass,
+  sufficient: EXIT.pass,
+  combined: EXIT.pass,
+  'no-fault': EXIT.pass,
+  'not-repeated': EXIT.fail,
+  luck: EXIT.inconclusive,
+  unknown: EXIT.inconclusive,
+};
+
+export const command: Command = defineCommand({
+  name: 'why',
+  about: 'run a failed run again without one step at a time, and say which the failure needs',
+  positionals: [
+    { name: 'run', about: 'a run directory', required: true, file: true },
+    {
+      name: 'check',
+      about: 'the name of a check (default: the only one that failed)',
+      required: false,
+    },
+  ],
+  options: {
+    tries: {
+      type: 'string',
+      value: 'N',
+      about: 'runs in which a failure must stay away to count as gone (default 3)',
+    },
+    json: { type: 'boolean', about: 'the answer and every run as JSON' },
+    quiet: { type: 'boolean', about: 'no progress' },
+  },
+  examples: [
+    [
+      "chaos why reports/split 'one master'",
+      'exit 0: answered; 1: it does not repeat; 2: not proven',
+    ],
+  ],
+  schema,
+  onLabHost: 'parts',
+  prepare({ run, check }) {
+    readFailure(run, check);
+  },
+  async run({ run, check, tries, json, quiet }, io, host) {
+    const failure = readFailure(run, check);
+    using signals = new ProcessSignals();
+    using runs = new TrialRuns(failure, host ?? thisMachine, callerOf(io, signals));
+    const say = (line: string): void => {
+      if (!quiet) io.err(`${printable(line)}\n`);
+    };
+    say(`why did ${JSON.stringify(failure.check)} fail? Runs go to ${runs.directory}`);
+    try {
+      const explanation = await explainFailure(
+        failure,
+        runs,
+        tries,
+        (trial, { directory, outcome }) => {
+          say(`  run ${basename(directory)}, ${trial}: ${outcome}`);
+        },
+      );
+      io.out(json ? jsonText(explanation) : explanationText(explanation, failure));
+      return EXIT_CODES[explanation.answer];
+    } catch (error) {
+      if (signals.exitCode !== undefined) {
+        io.err('interrupted: nothing is proven\n');
+        return signals.exitCode;
+      }
+      if (!(error instanceof NotCleanError)) throw error;
+      io.err(`${error.message}\n`);
+      return EXIT.notClean;
+    }
+  },
+});
+
+function explanationText({ sentences, repeat, trials }: Explanation, { pinned }: Failure): string {
+  const evidence = ({ directory, observed }: Sample): readonly string[] => [
+    `run ${basename(directory)}`,
+    observed,
+  ];
+  const rows = table([
+    [
+      'as it was',
+      `${repeat.outcome}${repeat.sameBytes ? ', same bytes' : ''}`,
+      ...evidence(repeat),
+    ],
+    ...trials.map((trial) => [
+      trialName(trial.without, pinned),
+      tallyText(trial),
+      ...evidence(worstSample(trial)),
+    ]),
+  ]);
+  return [...sentences, '', ...rows, ''].map(printable).join('\n');
+}

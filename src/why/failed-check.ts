@@ -1,0 +1,32 @@
+import type { CheckResult, RunResult } from '../check/result.ts';
+import { ChaosError } from '../errors.ts';
+import { nearName } from '../scenario/near-name.ts';
+
+/**
+ * The check that somebody asks about.
+ * @param name undefined: the only one that failed
+ * @throws ChaosError 'usage'
+ */
+export function failedCheck({ checks }: RunResult, name: string | undefined): CheckResult {
+  const failed = checks.filter(({ outcome }) => outcome === 'fail' || outcome === 'known');
+  const [first] = failed;
+  if (first === undefined) throw new ChaosError('usage', 'no check of this run failed');
+  const hint = `failed: ${failed.map((check) => JSON.stringify(check.name)).join(', ')}`;
+  if (name === undefined) {
+    if (failed.length === 1) return first;
+    throw new ChaosError('usage', `${failed.length} checks failed: name one`, { hint });
+  }
+  const check = checks.find((each) => each.name === name);
+  if (check === undefined) {
+    const near = nearName(
+      name,
+      [...failed, ...checks].map((each) => each.name),
+    );
+    throw new ChaosError('usage', `this run has no check ${JSON.stringify(name)}`, {
+      hint: near === undefined ? hint : `did you mean ${JSON.stringify(near)}?`,
+    });
+  }
+  if (failed.includes(check)) return check;
+  const outcome = check.outcome === 'pass' ? 'held' : 'was inconclusive';
+  throw new ChaosError('usage', `${JSON.stringify(name)} ${outcome} in this run`, { hint });
+}

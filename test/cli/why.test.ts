@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { lockRunDirectory } from '../../src/runner/run-directory.ts';
+import { flakyWanRun } from '../golden/flaky-wan-run.ts';
+import { scratch } from '../scratch.ts';
+import { command } from './chaos.ts';
+
+describe('chaos why', () => {
+  const { path } = scratch();
+  const stored = flakyWanRun(1);
+  const failed = 'the tree never loops';
+
+  async function refusal(args, { events = stored.events, ...changes } = {}) {
+    writeFileSync(join(path(), 'run.json'), JSON.stringify({ ...stored.run, ...changes }));
+    writeFileSync(join(path(), 'events.ndjson'), events);
+    writeFileSync(join(path(), 'host.ndjson'), stored.host);
+    const { code, stderr } = await command(['why', path(), ...args]);
+    assert.equal(code, 64, stderr);
+    assert.ok(!existsSync(join(path(), '.why/1')));
+    return stderr;
+  }
+
+  it('wants a check that failed', async () => {
+    assert.match(await refusal([]), /3 checks failed: name one\n.*"the tree never loops"/);
+    assert.match(await refusal(['the tree nevr loops']), /did you mean "the tree never loops"\?/);
+    assert.match(await refusal(['settled']), /"settled" held in this run/);
+  });
+
+  it('wants enough tries to prove anything', async () => {
+    assert.match(await refusal([failed, '--tries', '2']), /--tries: at least 3/);
+  });
+
+  it('refuses runs that cannot be made again', async () => {
+    assert.match(await refusal([failed], { driver: 'attach' }), /its lab lives on/);
+    assert.match(await refusal([failed], { pauseAt: 'deaf' }), /changed by hand/);
+    assert.match(
+      await refusal([failed], { events: stored.events.slice(0, 50_000) }),
+      /did not come to its end/,
+    );
+  });
+
+  it('refuses a check of a guard', async () => {
+    const renamed = (text) => text.replaceAll('tree.roots', 'guard.roots');
+    const plan = JSON.parse(renamed(JSON.stringify(stored.run.plan)));
+    assert.match(
+      await refusal([failed], { plan, events: renamed(stored.events) }),
+      /the check reads guard\.roots/,
+    );
+  });
+
+  it('leaves the runs of another chaos why alone', async () => {
+    mkdirSync(join(path(), '.why/2'), { recursive: true });
+    using _lock = lockRunDirectory(join(path(), '.why'));
+    assert.match(await refusal([failed]), /another chaos why is at work/);
+    assert.ok(existsSync(join(path(), '.why/2')));
+  });
+});

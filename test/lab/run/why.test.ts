@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { globSync } from 'tinyglobby';
+import { readHistory } from '../../../src/runner/read-history.ts';
+import { command } from '../../cli/chaos.ts';
+import { scratch } from '../../scratch.ts';
+import { SEED } from './chaos-run.ts';
+
+const scenario = fileURLToPath(new URL('scenarios/why.yml', import.meta.url));
+
+function firstCheck(directory) {
+  return JSON.parse(readFileSync(join(directory, 'report.json'), 'utf8')).checks[0];
+}
+
+describe('two masters after a command, a delay and a black hole', function () {
+  this.timeout(600_000);
+  const { path } = scratch();
+
+  it('are told as a chain of events, and chaos why proves that they need the black hole', async () => {
+    const run = join(path(), 'run');
+    const made = await command(['run', scenario, '--seed', SEED, '--out', run], path());
+    assert.equal(made.code, 1, made.stderr);
+    assert.match(
+      made.stdout,
+      /adverts of 10\.0\.0\.1 .* lost in a row on to-r1 .*\n.*r2 took the address.*\n.*violation begins/,
+    );
+
+    const { code, stdout, stderr } = await command(['why', run, 'one master', '--json'], path());
+    assert.equal(code, 0, stdout + stderr);
+    const { answer, causes, repeat, trials } = JSON.parse(stdout);
+    assert.deepEqual([answer, causes, repeat.sameBytes], ['needed', ['trouble#1'], true]);
+
+    // left to its trigger, the step would last a minute where no second master comes
+    const { window } = firstCheck(run);
+    for (const { directory } of trials.flatMap(({ samples }) => samples)) {
+      for (const [edge, ms] of Object.entries(firstCheck(directory).window)) {
+        assert.ok(Math.abs(ms - window[edge]) < 50, `${directory}: ${edge} ${ms}`);
+      }
+    }
+    assert.equal(readHistory(path()).length, 1);
+    assert.deepEqual(globSync('**/junit.xml', { cwd: path(), dot: true }), ['run/junit.xml']);
+  });
+});

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { findCauses } from '../../../src/why/find-causes.ts';
+import { findingSentences } from '../../../src/why/finding-text.ts';
+
+const steps = [
+  { id: 'a', faults: [{ kind: 'kill' }] },
+  { id: 'b', faults: [{ kind: 'impair' }, { kind: 'drop' }] },
+  { id: 'c', faults: [] },
+];
+
+/** @param fails of which steps and faults are there, and the draw; null: inconclusive */
+async function find(fails, tries = 3) {
+  const made = [];
+  const finding = await findCauses(steps, tries, async (without, draw) => {
+    made.push(`${without} ${draw}`);
+    const has = (name) => !without.includes(name) && !without.includes(name[0]);
+    const outcome = { true: 'fails', false: 'holds', null: 'unknown' }[fails(has, draw)];
+    return { outcome, observed: '', directory: '' };
+  });
+  assert.equal(new Set(made).size, made.length, 'a run was made twice');
+  return { ...finding, made, text: findingSentences(finding, { steps }).join(' ') };
+}
+
+describe('findCauses', () => {
+  const cases = {
+    'one step': [(has) => has('a'), 'needed a', /^Without a \(kill\) the failure is gone\.$/],
+    'one fault of a step': [(has) => has('b#1'), 'needed b#1', /b#1 \(drop\)/],
+    'either fault of a step': [(has) => has('b#0') || has('b#1'), 'needed b', /b \(impair, drop\)/],
+    'two steps together': [(has) => has('a') && has('c'), 'needed a c', /c \(act\) together/],
+    'either of two': [(has) => has('a') || has('c'), 'sufficient a c', /each of a .* alone/],
+    'any two of three': [(has) => ['a', 'b', 'c'].filter(has).length >= 2, 'combined', /several/],
+    'no step': [() => true, 'no-fault', /without any step too/],
+    'a step, beside a lucky escape': [
+      (has, draw) => has('a') && (has('c') || draw > 0),
+      'needed a',
+      /gone/,
+    ],
+    'luck alone': [(has, draw) => has('a') && draw === 0, 'luck', /only 1 of 3 runs/],
+    'nothing where runs are inconclusive': [
+      (has) => has('a') || null,
+      'unknown',
+      /without a was inconclusive/,
+    ],
+    'nothing where the last try is inconclusive': [
+      (has, draw) => has('a') || (draw === 2 ? null : false),
+      'unknown',
+      /^No cause/,
+    ],
+    'nothing where the control is inconclusive': [
+      (has) => ['a', 'b', 'c'].every(has) && null,
+      'unknown',
+      /every step was inconclusive/,
+    ],
+    'nothing where a step may yet be needed': [
+      (has) => has('a') || (has('b') && null),
+      'unknown',
+      /^No cause/,
+    ],
+  };
+  for (const [name, [fails, expected, sentence]] of Object.entries(cases)) {
+    it(`finds ${name}`, async () => {
+      const { answer, causes, text } = await find(fails);
+      assert.equal([answer, ...causes].join(' '), expected);
+      assert.match(text, sentence);
+    });
+  }
+
+  it('proves the cause of a failure that comes every other time, given more tries', async () => {
+    const fails = (has, draw) => has('a') && draw % 2 === 0;
+    assert.equal((await find(fails)).answer, 'luck');
+    assert.deepEqual((await find(fails, 8)).causes, ['a']);
+  });
+
+  it('spends one run on a step that is not needed', async () => {
+    assert.equal((await find((has) => has('a'))).made.length, 3 + 1 + 1 + 3);
+  });
+});

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { evaluateRun } from '../../../src/check/evaluate-run.ts';
+import { isBeyondLuck, sampleOf } from '../../../src/why/trial.ts';
+import { always, calmHost, during, makeRun } from '../check/make-run.ts';
+
+describe('sampleOf', () => {
+  function outcome(value, { known = null, host = calmHost, ...spec } = {}) {
+    const checks = [always('x.n == 1', {}, during('cut'), known)];
+    const { run, events } = makeRun({
+      signals: { 'x.n': [[0, value]] },
+      steps: { cut: [1, 9] },
+      checks,
+      ...spec,
+    });
+    return sampleOf(evaluateRun(run, events, host), 'it', '').outcome;
+  }
+
+  it('takes a known failure for a failure', () => {
+    assert.deepEqual(
+      [outcome(1), outcome(2), outcome(2, { known: 'yes' })],
+      ['holds', 'fails', 'fails'],
+    );
+  });
+
+  it('learns nothing from an unknown signal, or from a check that held in an unfinished run', () => {
+    assert.equal(outcome(null), 'unknown');
+    assert.equal(outcome(1, { reason: 'interrupted' }), 'unknown');
+  });
+
+  it('learns nothing from a run that the machine has spoiled', () => {
+    const host = [...calmHost, { wall: 1500, type: 'stood-still', t: 8e9, ms: 6000 }];
+    for (const [value, known] of [[1], [2], [2, 'yes']]) {
+      assert.equal(outcome(value, { host, known }), 'unknown');
+    }
+  });
+});
+
+describe('isBeyondLuck', () => {
+  it('takes 3 failures of 3, 4 of 10, and 5 of 100', () => {
+    const fewest = (tries) => [0, 1, 2, 3, 4, 5].find((failures) => isBeyondLuck(failures, tries));
+    assert.deepEqual([3, 4, 10, 13, 14, 100].map(fewest), [3, 4, 4, 4, 4, 5]);
+    assert.ok(isBeyondLuck(100, 100));
+  });
+});
