@@ -35,7 +35,7 @@ export class Watches {
   readonly #frames: FrameLog;
   #watches: Watch[] = [];
   readonly #byId = new Map<string, Watch>();
-  readonly #preparations: (() => Promise<void>)[] = [];
+  readonly #preparations: (() => void | Promise<void>)[] = [];
   readonly #labListeners: ((event: LabEvent) => void)[] = [];
   #early: RoomReport[] | null = [];
 
@@ -74,7 +74,7 @@ export class Watches {
   /** Lets watches prepare for the timeline of a lab that was ready at `readyNs`. Gives the moment at which it can begin. */
   async prepare(readyNs: number): Promise<number> {
     if (this.#preparations.length === 0) return readyNs;
-    await Promise.all(this.#preparations.map((body) => body()));
+    await Promise.all(this.#preparations.map(async (body) => body()));
     return this.#context.room.now();
   }
 

@@ -93,19 +93,18 @@ export class SessionReducer<Row extends Session> {
       );
       if (peer !== undefined && was !== is) this.#count(peer);
     }
-    for (const [, to] of this.#pairsOf.get(node) ?? []) {
-      for (const [name, value] of this.#signalsOf(router, to)) {
-        this.#set(
-          instance(`${this.#id}.${name}`, node, to),
-          router.isKnown ? value : null,
-          tNs,
-          sinceNs,
-        );
-      }
-    }
+    this.#tellPairs(node, router, tNs, sinceNs);
     const { count, all } = this.#protocol.signals;
     this.#set(`${this.#id}.${count}`, this.#tally.count, tNs, sinceNs);
     this.#set(`${this.#id}.${all}`, this.#tally.isComplete, tNs, sinceNs);
+  }
+
+  /** The lab is ready. Sessions often flap while it comes up, which says nothing about a scenario. */
+  forgetFlaps(tNs: number): void {
+    for (const [node, router] of this.#routers) {
+      router.flaps.clear();
+      this.#tellPairs(node, router, tNs, tNs);
+    }
   }
 
   /** What keeps the lab from being complete, for people. */
@@ -168,6 +167,15 @@ export class SessionReducer<Row extends Session> {
       (row) => this.#protocol.sharedId(node, row),
     );
     return [...alike].flatMap(([id, each]) => each.map((_, index) => `${id} ${index}`));
+  }
+
+  #tellPairs(node: string, router: Router<Row>, tNs: number, sinceNs: number): void {
+    for (const [, to] of this.#pairsOf.get(node) ?? []) {
+      for (const [name, value] of this.#signalsOf(router, to)) {
+        const path = instance(`${this.#id}.${name}`, node, to);
+        this.#set(path, router.isKnown ? value : null, tNs, sinceNs);
+      }
+    }
   }
 
   #signalsOf(router: Router<Row>, peer: string): readonly (readonly [string, SignalValue])[] {

@@ -28,7 +28,7 @@ export function pairSignals(
       path: instance(`${id}.flaps`, from, to),
       valueType: 'count',
       unit: 'flaps',
-      about: `how often ${from} has lost its ${noun} with ${to}, since the lab started`,
+      about: `how often ${from} has lost its ${noun} with ${to}, since the lab was ready`,
     },
   ];
 }

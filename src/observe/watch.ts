@@ -19,7 +19,7 @@ export interface WatchContext {
   /** call `body` at absolute lab times, every `periodNs`, first at `firstNs` (default: after one period); ends with the run */
   every(periodNs: number, body: () => void | Promise<void>, firstNs?: number): void;
   /** Call `body` when the lab is ready; the timeline begins when it has resolved. */
-  beforeTimeline(body: () => Promise<void>): void;
+  beforeTimeline(body: () => void | Promise<void>): void;
   /** Be told when nodes and their daemons start and end. */
   onLabEvent(listener: (event: LabEvent) => void): void;
   /** Its source turns out to be less exact than declared: none of its signals is finer than this, in all of the run. */

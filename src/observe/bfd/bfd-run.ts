@@ -8,6 +8,7 @@ import { bfdd } from './frr-bfd.ts';
 export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const { topology } = context.lab;
   const reducer = new BfdReducer(context.id, params, topology, context.set);
+  context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
   const nodes = routerNodes(params.nodes, topology);
   return {
     ...listenToFrr({ nodes, dialect: bfdd, pollNs: params.poll, reducer }, context),

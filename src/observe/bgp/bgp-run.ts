@@ -15,6 +15,7 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const { topology } = context.lab;
   const { prefix, poll: pollNs } = params;
   const reducer = new BgpReducer(context.id, params, topology, context.set);
+  context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
   const nodes = routerNodes(params.nodes, topology);
   const sources = [listenToFrr({ nodes, dialect: bgpd, pollNs, reducer }, context)];
   if (prefix !== undefined) {

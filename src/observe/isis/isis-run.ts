@@ -8,6 +8,7 @@ import { isisd } from './frr-isis.ts';
 export const startIsis: StartWatch<IsisParams> = (params, context) => {
   const { topology } = context.lab;
   const reducer = new IsisReducer(context.id, params, topology, context.set);
+  context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
   const nodes = frrNodes(params.nodes, topology);
   return {
     ...listenToFrr({ nodes, dialect: isisd, pollNs: params.poll, reducer }, context),
