@@ -1,7 +1,9 @@
+import { createSocket, type Socket } from 'node:dgram';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { IpFamily } from '../ip-address.ts';
 import { libc, SystemCallError } from './libc.ts';
 import { replaceDescriptor } from './namespaces.ts';
+import { openClient } from './node-socket.ts';
 import {
   anyAddress,
   DOMAIN,
@@ -15,8 +17,8 @@ import { SO, SOCK, setReceiveBuffer, setSocketOption } from './socket.ts';
 
 const DATAGRAM = SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 const IPPROTO_ICMP = { ipv4: 1, ipv6: 58 } as const;
-/** an address that is not there yet (or still looks for others that have it) is as good as none */
-const NO_ROUTE = ['ENETUNREACH', 'EHOSTUNREACH', 'EADDRNOTAVAIL'];
+/** an address that is not there yet (or still looks for others that have it) is as good as none; routes `blackhole` and `prohibit` give the last two */
+const NO_ROUTE = ['ENETUNREACH', 'EHOSTUNREACH', 'EADDRNOTAVAIL', 'EINVAL', 'EACCES'];
 /** ip(7): bound already */
 const BOUND = 'EINVAL';
 /** half a second of 10,000 packets/s, at the kernel's price of a small packet (768 bytes) */
@@ -64,9 +66,23 @@ export function openUdpReceiver(
     const fd = libc.socket(DOMAIN[family], DATAGRAM, 0);
     prepareToReceive(fd);
     const address = sockaddr(anyAddress(family), port);
-    libc.bind(fd, address, address.length);
+    try {
+      libc.bind(fd, address, address.length);
+    } catch (error) {
+      libc.close(fd);
+      throw error;
+    }
     return fd;
   });
+}
+
+/** For questions and answers. It is on its way: 'connect' or 'error' follows. */
+export function connectUdpFrom(node: SocketPlace, path: SocketPath): Socket {
+  const fd = openClient(node, DATAGRAM, path);
+  setReceiveBuffer(fd, RECEIVE_BUFFER_BYTES);
+  const socket = createSocket(path.target.family === 'ipv4' ? 'udp4' : 'udp6').bind({ fd });
+  socket.connect(path.port, path.target.address);
+  return socket;
 }
 
 /** A node that starts again in another namespace has a new socket behind the same descriptor. */

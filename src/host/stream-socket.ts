@@ -1,43 +1,22 @@
 import { createServer, Socket } from 'node:net';
 import type { IpFamily } from '../ip-address.ts';
 import { libc, SystemCallError } from './libc.ts';
-import {
-  anyAddress,
-  DOMAIN,
-  sockaddr,
-  type SocketPath,
-  type SocketPlace,
-} from './socket-address.ts';
+import { openClient, openPrepared } from './node-socket.ts';
+import { anyAddress, sockaddr, type SocketPath, type SocketPlace } from './socket-address.ts';
 import { SO, SOCK, setSocketOption } from './socket.ts';
 
 /** TCP in the network namespace of a node. */
 
 const STREAM = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 
-function openIn(node: SocketPlace, family: IpFamily, prepare: (fd: number) => void): number {
-  const fd = node.inNet(() => libc.socket(DOMAIN[family], STREAM, 0));
-  try {
-    prepare(fd);
-    return fd;
-  } catch (error) {
-    libc.close(fd);
-    throw error;
-  }
-}
-
 /** On its way; what comes of it are the events of the socket. @throws SystemCallError where there is no such source */
-export function connectFrom(node: SocketPlace, { target, source, port }: SocketPath): Socket {
-  const fd = openIn(node, target.family, (own) => {
-    if (target.scope !== 0) setSocketOption(own, SO.BINDTOIFINDEX, target.scope);
-    if (source === undefined) return;
-    const from = sockaddr(source, 0);
-    libc.bind(own, from, from.length);
-  });
+export function connectFrom(node: SocketPlace, path: SocketPath): Socket {
+  const fd = openClient(node, STREAM, path);
   const socket = new Socket({ fd, readable: true, writable: true });
   // whoever uses it hears of its end by what he waits for
   socket.on('error', () => undefined);
   socket.setNoDelay(true);
-  return socket.connect({ host: target.address, port });
+  return socket.connect({ host: path.target.address, port: path.port });
 }
 
 /** Resolves when a socket that is on its way has its connection. */
@@ -65,7 +44,7 @@ export function serveEcho(node: SocketPlace, family: IpFamily, port: number): Ec
     socket.pipe(socket);
   });
   const listen = (): void => {
-    const fd = openIn(node, family, (own) => {
+    const fd = openPrepared(node, STREAM, family, (own) => {
       setSocketOption(own, SO.REUSEADDR, 1);
       const address = sockaddr(anyAddress(family), port);
       libc.bind(own, address, address.length);

@@ -34,6 +34,8 @@ export interface PacketStream {
 
 /** Time stamps are the kernel's, so a late drain costs nothing but that signals are known later. */
 const DRAIN_EVERY_NS = 500_000_000;
+/** Only root may have a larger receive buffer than net.core.rmem_max, which by default holds twice as many small packets. */
+const DRAIN_EVERY_PACKETS = 250;
 const FIRST_AFTER_NS = 50_000_000;
 /** how often a node that has started again is asked for a route */
 const RECONNECT_EVERY_NS = 50_000_000;
@@ -132,7 +134,7 @@ function specOf(
     packet,
     sendOffset,
     receiveOffset,
-    drainEveryNs: DRAIN_EVERY_NS,
+    drainEveryNs: Math.min(DRAIN_EVERY_NS, DRAIN_EVERY_PACKETS * intervalNs),
     trace,
   };
 }

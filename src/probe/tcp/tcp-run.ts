@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { connectFrom, serveEcho } from '../../host/stream-socket.ts';
 import { hash, pathOf } from '../ends-run.ts';
+import { onFreePort, portsFrom } from '../ports-run.ts';
 import type { StartProbe } from '../probe.ts';
 import { AnswerText } from '../requests/answer-text.ts';
 import { startRequests, type Ask } from '../requests/requests-run.ts';
@@ -8,8 +9,7 @@ import { fits, type Problem } from '../requests/requests.ts';
 import { Session } from '../requests/session-run.ts';
 import type { TcpParams } from './tcp.ts';
 
-const FIRST_PORT = 30_000;
-const PORTS = 2_000;
+const PORTS = { first: 30_000, count: 2_000 };
 /** what our own server is sent, and sends back */
 const HELLO = { send: 'chaos\n', expect: 'chaos\n' } as const;
 /** of an answer: the end of it, for what comes before can't match any more */
@@ -20,13 +20,17 @@ type Exchange = Pick<TcpParams, 'send' | 'expect'>;
 
 export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   const { lab, id } = context;
-  const { port = FIRST_PORT + (hash(id) % PORTS) } = params;
-  const path = pathOf(lab, params, port);
+  const path = pathOf(lab, params, 0);
   const from = lab.node(params.from);
-  const isOurs = params.port === undefined;
-  const server = isOurs ? serveEcho(lab.node(params.to), path.target.family, port) : undefined;
-  const exchange = isOurs ? HELLO : params;
-  const connect = (): Socket => connectFrom(from, path);
+  const { port, server } =
+    params.port === undefined
+      ? onFreePort(params.to, portsFrom(hash(id), PORTS), (port) => ({
+          port,
+          server: serveEcho(lab.node(params.to), path.target.family, port),
+        }))
+      : { port: params.port, server: undefined };
+  const exchange = server === undefined ? params : HELLO;
+  const connect = (): Socket => connectFrom(from, { ...path, port });
   const askOnce: Ask = async (signal) => {
     const socket = connect();
     signal.addEventListener('abort', () => socket.destroy());

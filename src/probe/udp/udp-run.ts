@@ -1,21 +1,22 @@
-import { connectTo, openUdpReceiver, openUdpSender } from '../../host/datagram-socket.ts';
-import { SystemCallError } from '../../host/libc.ts';
-import type { SocketPath } from '../../host/socket-address.ts';
+import {
+  connectTo,
+  openUdpReceiver,
+  openUdpSender,
+  type NodeSocket,
+} from '../../host/datagram-socket.ts';
 import type { IpFamily } from '../../ip-address.ts';
+import type { StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
 import { hash, pathOf } from '../ends-run.ts';
 import { payloadBytes, startPackets, type PacketStream } from '../packets/packets-run.ts';
+import { onFreePort, portsFrom } from '../ports-run.ts';
 import type { StartProbe } from '../probe.ts';
 import type { UdpParams } from './udp.ts';
 
 const UDP_HEADER_BYTES = 8;
-const FIRST_PORT = 20_000;
-const PORTS = 10_000;
+const PORTS = { first: 20_000, count: 10_000 };
 /** ip_local_port_range, from which those of users come */
-const FIRST_SOURCE_PORT = 32_768;
-const SOURCE_PORTS = 28_232;
-/** that somebody in the node may have already */
-const TRIES = 100;
+const SOURCE_PORTS = { first: 32_768, count: 28_232 };
 
 export const startUdp: StartProbe<UdpParams> = (params, ok, context) =>
   startPackets(params, ok, context, openUdpStream(params, [params.to], context));
@@ -26,9 +27,14 @@ export function openUdpStream(
   receivers: readonly string[],
   { lab, id }: WatchContext,
 ): PacketStream & { readonly family: IpFamily } {
-  const { port = FIRST_PORT + (hash(id) % PORTS) } = params;
-  const path = pathOf(lab, params, port);
+  const path = pathOf(lab, params, 0);
   const { family, address } = path.target;
+  const ports = params.port === undefined ? portsFrom(hash(id), PORTS) : [params.port];
+  const nodes = receivers.map((name) => lab.node(name));
+  const { port, sockets } = onFreePort(receivers.join(', '), ports, (port) => ({
+    port,
+    sockets: openReceivers(nodes, port, family),
+  }));
   const from = lab.node(params.from);
   const given = params['source-port'];
   const sourcePorts = given === undefined ? sourcePortsOf(id) : [given];
@@ -38,8 +44,11 @@ export function openUdpStream(
     from,
     sender,
     to: address,
-    connect: () => connectFromFree(sender.fd, path, sourcePorts),
-    receivers: receivers.map((node) => openUdpReceiver(lab.node(node), port, family)),
+    connect: () =>
+      onFreePort(from.name, sourcePorts, (sourcePort) =>
+        connectTo(sender.fd, { ...path, port, sourcePort }),
+      ),
+    receivers: sockets,
     packet: new Uint8Array(payloadBytes(params, family) - UDP_HEADER_BYTES),
     sendOffset: 0,
     receiveOffset: 0,
@@ -52,18 +61,21 @@ export function sourcePortsOf(id: string): readonly number[] {
   let mixed = hash(id);
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-  const first = (mixed ^ (mixed >>> 16)) >>> 0;
-  return Array.from({ length: TRIES }, (_, i) => FIRST_SOURCE_PORT + ((first + i) % SOURCE_PORTS));
+  return portsFrom((mixed ^ (mixed >>> 16)) >>> 0, SOURCE_PORTS);
 }
 
-function connectFromFree(fd: number, path: SocketPath, sourcePorts: readonly number[]): boolean {
-  for (const [i, sourcePort] of sourcePorts.entries()) {
-    try {
-      return connectTo(fd, { ...path, sourcePort });
-    } catch (error) {
-      const isTaken = error instanceof SystemCallError && error.code === 'EADDRINUSE';
-      if (!isTaken || i === sourcePorts.length - 1) throw error;
-    }
+/** In all of these nodes, or in none. */
+function openReceivers(
+  nodes: readonly StartedNode[],
+  port: number,
+  family: IpFamily,
+): readonly NodeSocket[] {
+  const sockets: NodeSocket[] = [];
+  try {
+    for (const node of nodes) sockets.push(openUdpReceiver(node, port, family));
+    return sockets;
+  } catch (error) {
+    for (const socket of sockets) socket.close();
+    throw error;
   }
-  return false;
 }
