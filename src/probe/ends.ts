@@ -28,7 +28,7 @@ export function isAddress(text: string): boolean {
   );
 }
 
-const address = z
+export const address: z.ZodType<string> = z
   .string()
   .refine(isAddress, 'expected an IP address such as 10.0.0.1, 2001:db8::1 or fe80::1%eth1');
 

@@ -1,8 +1,10 @@
 /** Every kind of probe: a line each. */
 export { command } from './command/command.ts';
+export { dns } from './dns/dns.ts';
 export { http } from './http/http.ts';
 export { icmp } from './icmp/icmp.ts';
 export { ledger } from './ledger/ledger.ts';
+export { matrix } from './matrix/matrix.ts';
 export { path } from './path/path.ts';
 export { tcp } from './tcp/tcp.ts';
 export { udp } from './udp/udp.ts';

@@ -12,7 +12,7 @@ import {
   readQuestion,
   withTtl,
   type DnsQuestion,
-} from './dns-message.ts';
+} from '../../observe/decode/dns-message.ts';
 import type { DnsParams } from './dns.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { inEachNode } from '../node/in-each-node-run.ts';

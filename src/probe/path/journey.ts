@@ -47,7 +47,7 @@ export class Journey {
     this.#lab = lab;
   }
 
-  /** null: it was on a wire often enough for that, but where those copies came from is not known */
+  /** null: there were copies of it that may have come round, and whose origin is not known */
   get hasLooped(): boolean | null {
     return this.#hasLooped || (this.#isInDoubt ? null : false);
   }
@@ -82,8 +82,15 @@ export class Journey {
     this.#isInDoubt ||= entered.length >= LOOP_ROUNDS;
   }
 
-  #leave({ ttl, tNs }: Sighting, to: TopologyEndpoint): void {
-    const hop = this.#entered.get(to)?.find((each) => each.ttl === ttl && !this.#arrived.has(each));
+  #leave({ link, ttl, tNs }: Sighting, to: TopologyEndpoint): void {
+    const entered = this.#entered.get(to) ?? [];
+    if (!entered.some((hop) => hop.ttl === ttl)) {
+      // it never entered this wire: a fault has joined two of them
+      entered.push({ link, to, ttl, before: 'unknown', round: 1 });
+      this.#entered.set(to, entered);
+      this.#isInDoubt = true;
+    }
+    const hop = entered.find((each) => each.ttl === ttl && !this.#arrived.has(each));
     if (hop === undefined) return;
     this.#arrived.add(hop);
     this.#arrivals.set(to.node, [...(this.#arrivals.get(to.node) ?? []), { hop, tNs }]);

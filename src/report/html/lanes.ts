@@ -37,7 +37,7 @@ export function lanesOf({ histories, plan, report, span }: LaneSource): PageLane
     const isAsked = asked.has(history.name);
     const changes = steps.length / 2 - 1;
     // loss and delay of a probe are plots; one value a packet is no lane unless a check asks for it
-    if (!isAsked && probes.has(ownerOf(history.name))) continue;
+    if (!isAsked && type !== 'state' && probes.has(ownerOf(history.name))) continue;
     if (!isAsked && (changes < 1 || changes > MOST_UNASKED_CHANGES)) continue;
     const described = report.signals.find((signal) => signal.name === history.name);
     lanes.push({

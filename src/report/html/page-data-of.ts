@@ -6,6 +6,7 @@ import { fewViolations } from './few-violations.ts';
 import { lanesOf } from './lanes.ts';
 import { ledgerLanes } from './ledger-lanes.ts';
 import { logOf } from './log.ts';
+import { matricesOf } from './matrices.ts';
 import { networkOf } from './network/network-of.ts';
 import type { PageData, PageStep } from './page-data.ts';
 import { plotsOf } from './plots.ts';
@@ -23,6 +24,7 @@ export function pageDataOf(source: ReportSource, report: Report): PageData {
   const fromMs = span.fromNs / 1e6;
   const spanMs = { fromMs, toMs: Math.max(fromMs + 1, span.toNs / 1e6) };
   const few = report.checks.map((check) => fewViolations(check, spanMs));
+  const matrices = matricesOf(run.plan, histories, span);
   return {
     report: { ...report, checks: few.map(({ check }) => check) },
     span: spanMs,
@@ -34,6 +36,7 @@ export function pageDataOf(source: ReportSource, report: Report): PageData {
     tracks: tracksOf(source.frames, run.plan, span.fromNs),
     lanes: [...lanes, ...ledgerLanes(source.ledgers, span)],
     plots: plotsOf({ events, histories, plan: run.plan, span, inForce }),
+    ...(matrices.length > 0 && { matrices }),
     log: lines,
     logLeftOut: leftOut,
     network: networkOf({ plan: run.plan, events, histories, times, span, lanes }),

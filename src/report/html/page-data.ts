@@ -21,6 +21,20 @@ export interface PageData {
   /** lines far from faults and violations that were left out to keep the file small */
   readonly logLeftOut: number;
   readonly network: PageNetwork;
+  readonly matrices?: readonly PageMatrix[];
+}
+
+/** Who reaches whom, as one probe has found it. */
+export interface PageMatrix {
+  readonly probe: string;
+  readonly pairs: readonly PagePair[];
+}
+
+export interface PagePair extends Pick<PageLane, 'steps'> {
+  readonly from: string;
+  readonly to: string;
+  /** for how long it is known not to have been reached */
+  readonly cutMs: number;
 }
 
 /** Of a check that was violated more often than anybody looks at one by one. */

@@ -106,7 +106,9 @@ function otherPlots(source: PlotSource, probes: ReadonlySet<string>): PagePlot[]
   for (const history of histories.values()) {
     const type = history.declared?.valueType ?? 'state';
     const quantity = type !== 'boolean' && type !== 'count' && type !== 'state';
-    if (!quantity || !asked.has(history.name) || probes.has(ownerOf(history.name))) continue;
+    const isLossOrDelay = type === 'duration' || history.name.endsWith('.loss');
+    if (isLossOrDelay && probes.has(ownerOf(history.name))) continue;
+    if (!quantity || !asked.has(history.name)) continue;
     const { unit } = signalUnit(history);
     plots.push(plot(history.name, unit, [historySeries(history, span)], source));
   }

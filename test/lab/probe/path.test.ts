@@ -5,7 +5,7 @@ import { changesOf, valuesOf } from './changes.ts';
 
 const scenario = fileURLToPath(new URL('path/path.yml', import.meta.url));
 
-describe('probes of ways through a lab, in the warp clock', function () {
+describe('path, matrix and dns in one lab, in the warp clock', function () {
   this.timeout(600_000);
   let run: ChaosRun;
   before(async () => {
@@ -54,6 +54,41 @@ describe('probes of ways through a lab, in the warp clock', function () {
 
     it('follows a flow inside VXLAN', () => {
       assert.deepEqual(valuesOf(run, 'tunnel.way'), ['access > trunk > long']);
+    });
+  });
+
+  describe('matrix', () => {
+    it('takes a missing route for a cut in one direction, and a black hole for one in both', () => {
+      const changes = changesOf(run, 'mesh.cut');
+      assert.deepEqual(
+        changes.slice(0, 3).map(({ value }) => value),
+        ['near > far', 'none', 'client > near; near > client'],
+      );
+      assert.ok(Math.abs(changes[2].fromS - 3) <= 0.1);
+      assert.deepEqual(valuesOf(run, 'mesh.ok'), [false, true, false, true]);
+      assert.deepEqual(valuesOf(run, 'mesh.reaches["far","near"]'), [true]);
+    });
+  });
+
+  describe('dns', () => {
+    it('moves clients evenly over one TTL, by an alias of an AAAA record asked for over IPv6', () => {
+      assert.deepEqual(valuesOf(run, 'honouring.answer'), ['2001:db8:a::1', '2001:db8:b::1']);
+      const changes = changesOf(run, 'honouring.share["b"]');
+      const times = [0.25, 0.5, 0.75, 1].map(
+        (share) => changes.find(({ value }) => value === share).fromS,
+      );
+      assert.deepEqual(
+        times.map((s) => Math.round(s - times[0])),
+        [0, 1, 2, 3],
+      );
+    });
+
+    it('tells an unknown name, a closed port and silence apart', () => {
+      assert.deepEqual(valuesOf(run, 'unknown.problem'), ['answer']);
+      assert.equal(valuesOf(run, 'closed.problem')[0], 'refused');
+      assert.ok(valuesOf(run, 'silent.problem').includes('timeout'));
+      for (const id of ['unknown', 'closed', 'silent'])
+        assert.deepEqual(valuesOf(run, `${id}.ok`), [false]);
     });
   });
 });

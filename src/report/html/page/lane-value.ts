@@ -50,7 +50,7 @@ export function drawnEpisodes(
 }
 
 /** The whole of the episode that a moment lies in. */
-export function episodeAt({ steps }: PageLane, ms: number): Episode | undefined {
+export function episodeAt({ steps }: Pick<PageLane, 'steps'>, ms: number): Episode | undefined {
   const at = stepAt(steps, ms);
   if (at < 0) return undefined;
   return { fromMs: Number(steps[at]), toMs: endOf(steps, at), value: steps[at + 1] ?? null };

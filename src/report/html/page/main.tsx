@@ -9,6 +9,7 @@ import { Ledgers } from './ledgers.tsx';
 import { Help } from './help.tsx';
 import { listenToKeys } from './keys.ts';
 import { Log } from './log.tsx';
+import { Matrices } from './matrices.tsx';
 import { Measures } from './measures.tsx';
 import { Network } from './network.tsx';
 import { cursorMs, isZoomed, showTimeline } from './state.ts';
@@ -25,6 +26,7 @@ function Page() {
           <Network />
           <Timeline />
         </div>
+        <Matrices />
         <Ledgers />
         <Log />
         <Measures />

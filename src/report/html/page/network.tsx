@@ -25,7 +25,7 @@ export function Network() {
   );
 }
 
-function MomentText() {
+export function MomentText() {
   const { ms, why } = moment.value;
   return (
     <p class="net-moment">

@@ -32,6 +32,9 @@ topology:
         - ip addr add 10.4.0.2/24 dev eth1
         - ip addr add 2001:db8:4::2/64 dev eth1 nodad
         - ip route replace default via 10.4.0.1
+        - ip -6 route replace default via 2001:db8:4::1
+        - sh -c 'echo 2001:db8:a::1 web.test >/tmp/hosts'
+        - dnsmasq --no-resolv --addn-hosts=/tmp/hosts --local-ttl=4 --local=/test/ --cname=www.test,web.test --user=root
     router:
       exec:
         - ip addr add 10.0.0.1/24 dev eth1
@@ -48,6 +51,7 @@ topology:
         - ip addr add 192.0.2.1/32 dev lo
         - ip addr add 192.0.2.2/32 dev lo
         - ip route replace default via 10.1.0.1
+        - ip route add blackhole 10.3.0.2
     far:
       exec:
         - ip addr add 10.2.0.2/24 dev eth1

@@ -1,5 +1,5 @@
 name: path
-about: flows are followed through floods, a hairpin, a tunnel, a loop and a detour
+about: floods, a hairpin, a tunnel, a loop, a detour and a name that moves
 lab: path.clab.yml
 probes:
   flow: { path: { from: client, to: near, address: 192.0.2.2, rate: 20/s, over: [long] } }
@@ -7,13 +7,45 @@ probes:
   hairpin: { path: { from: client, to: neighbour, rate: 20/s, over: [trunk] } }
   hairpin6: { path: { from: client, to: neighbour, family: ipv6, rate: 20/s } }
   tunnel: { path: { from: client, to: far, address: 10.9.0.2, rate: 20/s } }
-ready: { that: [flow.ok, anycast.ok, hairpin.ok, hairpin6.ok, tunnel.ok], within: 30s, hold: 1s }
+  mesh: { matrix: { from: [client, near, far], rate: 10/s } }
+  honouring:
+    dns:
+      &lookup {
+        from: client,
+        to: neighbour,
+        family: ipv6,
+        name: www.test,
+        type: AAAA,
+        clients: 20,
+        cache: ttl,
+        sites: { b: '2001:DB8:B:0::1' },
+      }
+  unknown: { dns: { <<: *lookup, name: nothing.test } }
+  closed: { dns: { <<: *lookup, port: 54 } }
+  silent: { dns: { from: client, to: near, name: www.test, timeout: 500ms } }
+ready:
+  {
+    that: [honouring.ok, flow.ok, anycast.ok, hairpin.ok, hairpin6.ok, tunnel.ok],
+    within: 30s,
+    hold: 1s,
+  }
 timeline:
   - {
       id: copies,
       at: 0s,
       for: 2s,
       impair: { link: trunk, duplicate: 50%, delay: 20ms, jitter: 15ms },
+    }
+  - { id: route, at: 1s, act: { as: near, argv: [ip, route, del, blackhole, 10.3.0.2] } }
+  - {
+      id: move,
+      at: 3s,
+      act:
+        {
+          as: neighbour,
+          argv:
+            [sh, -c, 'echo 2001:db8:b::1 web.test >/tmp/hosts; kill -HUP $(cat /run/dnsmasq.pid)'],
+        },
     }
   - { id: cut, at: 3s, for: 6s, black-hole: { link: short } }
   - {

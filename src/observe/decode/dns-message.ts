@@ -1,11 +1,25 @@
 import { addressBytes } from '../../ip-address.ts';
+import { ipv4, ipv6 } from './bytes.ts';
 
-/* DNS messages as far as a liar needs them: RFC 1035, 4.1. */
+/* DNS messages as far as the fault and the probe `dns` need them: RFC 1035, 4.1. */
 
 const HEADER_BYTES = 12;
 const TYPE = { A: 1, AAAA: 28, OPT: 41 } as const;
 const CLASS_IN = 1;
+const FLAG = {
+  response: 0x8000,
+  truncated: 0x0200,
+  recursionDesired: 0x0100,
+  rcode: 0x000f,
+} as const;
 export const RCODE = { servfail: 2, nxdomain: 3 } as const;
+
+export type AddressType = 'A' | 'AAAA';
+
+export interface DnsAddress {
+  readonly address: string;
+  readonly ttlS: number;
+}
 
 export interface DnsQuestion {
   readonly id: number;
@@ -77,15 +91,59 @@ export function withTtl(message: Buffer, ttlS: number): Buffer {
   const changed = Buffer.from(message);
   const question = readQuestion(message);
   if (question === undefined) return changed;
-  const records = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
-  let at = question.end;
-  for (let n = 0; n < records && at < message.length; n++) {
-    at = afterName(message, at);
-    if (at + 10 > message.length) break;
-    if (message.readUInt16BE(at) !== TYPE.OPT) changed.writeUInt32BE(ttlS, at + 4);
-    at += 10 + message.readUInt16BE(at + 8);
+  const count = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
+  for (const { type, ttlAt } of recordsOf(message, question, count)) {
+    if (type !== TYPE.OPT) changed.writeUInt32BE(ttlS, ttlAt);
   }
   return changed;
+}
+
+export function addressQuery(id: number, name: string, type: AddressType): Buffer {
+  const head = Buffer.alloc(HEADER_BYTES);
+  head.writeUInt16BE(id, 0);
+  head.writeUInt16BE(FLAG.recursionDesired, 2);
+  head.writeUInt16BE(1, 4);
+  const labels = name
+    .split('.')
+    .filter((label) => label !== '')
+    .map((label) => Buffer.from([label.length, ...Buffer.from(label)]));
+  return Buffer.concat([head, ...labels, Buffer.from([0, 0, TYPE[type], 0, CLASS_IN])]);
+}
+
+/** The first address of an answer; undefined for an error, and for an answer that is truncated or has none. */
+export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress | undefined {
+  const flags = message.readUInt16BE(2) & (FLAG.response | FLAG.truncated | FLAG.rcode);
+  if (flags !== FLAG.response) return undefined;
+  const records = recordsOf(message, question, message.readUInt16BE(6));
+  const bytes = question.type === TYPE.A ? 4 : 16;
+  const first = records.find(({ type, data }) => type === question.type && data.length === bytes);
+  if (first === undefined) return undefined;
+  // an alias may expire before its address; a TTL with the top bit set is 0 (RFC 2181, 8)
+  const ttlS = Math.max(0, Math.min(...records.map(({ ttlAt }) => message.readInt32BE(ttlAt))));
+  return { address: (question.type === TYPE.A ? ipv4 : ipv6)(first.data, 0), ttlS };
+}
+
+interface DnsRecord {
+  readonly type: number;
+  /** where its TTL is in the message */
+  readonly ttlAt: number;
+  readonly data: Buffer;
+}
+
+/** The first `count`, as far as the message has them. */
+function recordsOf(message: Buffer, { end }: DnsQuestion, count: number): readonly DnsRecord[] {
+  const records: DnsRecord[] = [];
+  for (let next = end; records.length < count;) {
+    const at = afterName(message, next);
+    if (at + 10 > message.length) break;
+    next = at + 10 + message.readUInt16BE(at + 8);
+    records.push({
+      type: message.readUInt16BE(at),
+      ttlAt: at + 4,
+      data: message.subarray(at + 10, next),
+    });
+  }
+  return records;
 }
 
 function afterName(message: Buffer, from: number): number {

@@ -1,0 +1,96 @@
+import { z } from 'zod';
+import { familyOf } from '../../ip-address.ts';
+import type { AddressType } from '../../observe/decode/dns-message.ts';
+import { instance } from '../../observe/signal-path.ts';
+import { count, duration, NS_PER_S } from '../../scenario/units.ts';
+import { address, endsShape, refuseEnds, shownFlow, type ProbeEnds } from '../ends.ts';
+import type { ProbeKind } from '../probe.ts';
+import { requestShape, requestSignals, type RequestParams } from '../requests/requests.ts';
+
+export interface DnsParams extends ProbeEnds, RequestParams {
+  readonly port: number;
+  readonly name: string;
+  readonly type: AddressType;
+  readonly clients: number;
+  /** how long a client keeps an answer; a number is ns */
+  readonly cache: 'none' | 'ttl' | 'forever' | number;
+  /** addresses that the name may have, by names for them */
+  readonly sites: Readonly<Record<string, string>>;
+}
+
+/** All may ask at one moment, and a server's socket holds some 250 queries by default. */
+const MOST_CLIENTS = 200;
+const MOST_USES_PER_S = 2000;
+const DOMAIN_NAME = /^(?=.{1,253}\.?$)[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
+
+/** One class of clients. In each request all of them need the name, and those whose answer has expired ask the server. */
+export const dns: ProbeKind<DnsParams> = {
+  name: 'dns',
+  about: 'clients that look a name up and cache it: which address they use, and when they move',
+  schema: z.strictObject({
+    ...endsShape,
+    port: count({ min: 1, max: 65535 }).default(53).describe('of the DNS server (default 53)'),
+    name: z
+      .string()
+      .regex(DOMAIN_NAME, 'expected a domain name such as www.example.com')
+      .describe('what is looked up'),
+    type: z.enum(['A', 'AAAA']).default('A').describe('of the record (default A)'),
+    clients: count({ min: 1, max: MOST_CLIENTS })
+      .default(1)
+      .describe(`how many, each with a cache of its own: 1 to ${MOST_CLIENTS} (default 1)`),
+    cache: z
+      .union([z.enum(['none', 'ttl', 'forever']), duration({ min: 1_000_000 })])
+      .default('none')
+      .describe(
+        'how long a client keeps an answer: `none` (default), `ttl`, a duration whatever the TTL (it pins), or `forever` (it resolves once)',
+      ),
+    sites: z
+      .record(
+        z.string().regex(/^[\w.-]+$/, 'expected a name such as site-a'),
+        address.refine((text) => !text.includes('%'), 'an address in a record has no interface'),
+      )
+      .default({})
+      .describe('addresses that the name may have, by names of yours: each has a signal `share`'),
+    ...requestShape({ rate: 1, timeout: 1e9 }),
+  }),
+  example:
+    'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100, cache: ttl, sites: { b: 10.2.0.10 } } }',
+  signals(id, params) {
+    const resolutionNs = Math.ceil(NS_PER_S / params.rate);
+    const share = { valueType: 'ratio', unit: '%', resolutionNs } as const;
+    return [
+      ...requestSignals(id, params, `lookups of ${params.name} at ${params.to}`),
+      {
+        path: `${id}.answer`,
+        about: "the address that the latest lookup gave; 'none': it failed",
+        valueType: 'state',
+        unit: '',
+        resolutionNs,
+      },
+      { ...share, path: `${id}.moved`, about: 'clients that use another address than their first' },
+      ...Object.keys(params.sites).map((site) => ({
+        ...share,
+        path: instance(`${id}.share`, site),
+        about: 'clients that use the address of this site',
+      })),
+    ];
+  },
+  shows: shownFlow,
+  refuse(params, topology) {
+    const { type, sites, clients, rate } = params;
+    for (const [site, address] of Object.entries(sites)) {
+      const needed = familyOf(address) === 'ipv4' ? 'A' : 'AAAA';
+      if (needed === type) continue;
+      return {
+        message: `no ${type} record has the address ${address}; say 'type: ${needed}'`,
+        path: ['sites', site],
+      };
+    }
+    if (clients * rate > MOST_USES_PER_S) {
+      const message = `${clients} clients at ${rate}/s may need ${clients * rate} lookups a second`;
+      return { message, expected: `at most ${MOST_USES_PER_S}`, path: ['rate'] };
+    }
+    return refuseEnds(params, topology);
+  },
+  load: async () => (await import('./dns-run.ts')).startDns,
+};

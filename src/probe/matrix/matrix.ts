@@ -1,0 +1,126 @@
+import { z } from 'zod';
+import { refuseNodes } from '../../observe/lab-view.ts';
+import { instance } from '../../observe/signal-path.ts';
+import { notInLab } from '../../scenario/refusal.ts';
+import { NS_PER_S, rate } from '../../scenario/units.ts';
+import { address } from '../ends.ts';
+import { packetProbeShape, refusePackets, type PacketProbeParams } from '../packets/packets.ts';
+import type { ProbeKind, ReachSignal } from '../probe.ts';
+
+export interface MatrixParams extends Pick<
+  PacketProbeParams,
+  'family' | 'rate' | 'size' | 'timeout'
+> {
+  readonly from: string | readonly string[];
+  readonly to?: string | readonly string[] | undefined;
+  /** by node */
+  readonly addresses: Readonly<Record<string, string>>;
+}
+
+/** 32 nodes with each other; a pair takes two of the engine's 4096 open files. */
+const MOST_PAIRS = 1000;
+const MOST_PACKETS_PER_S = 20_000;
+
+const nodes = z.union([z.string(), z.array(z.string()).min(1)]);
+
+/** Row by row. */
+export function pairsOf(id: string, params: MatrixParams): readonly ReachSignal[] {
+  const senders = [...new Set([params.from].flat())];
+  const receivers = [...new Set([params.to ?? senders].flat())];
+  return senders.flatMap((from) =>
+    receivers
+      .filter((to) => to !== from)
+      .map((to) => ({ from, to, signal: instance(`${id}.reaches`, from, to) })),
+  );
+}
+
+/** Of one pair, as the probe `udp` has it. */
+export function flowOf(
+  { from, to }: ReachSignal,
+  { addresses, ...params }: MatrixParams,
+): PacketProbeParams {
+  return { ...params, from, to, address: Object.hasOwn(addresses, to) ? addresses[to] : undefined };
+}
+
+/** A flow one way for each ordered pair, so that a cut in one direction shows as such. */
+export const matrix: ProbeKind<MatrixParams> = {
+  name: 'matrix',
+  about: 'datagrams from each node to each other one: who reaches whom',
+  schema: z.strictObject({
+    from: nodes.describe('the nodes that send'),
+    to: nodes.optional().describe('the nodes that receive (default: the same)'),
+    addresses: z
+      .record(z.string(), address)
+      .default({})
+      .describe('by node: the address to send to, where it has several'),
+    family: packetProbeShape.family,
+    rate: rate({ min: 1, max: 1000 })
+      .default(2)
+      .describe('packets a second of each pair, 1/s to 1000/s (default 2/s)'),
+    size: packetProbeShape.size,
+    timeout: packetProbeShape.timeout,
+  }),
+  example: 'mesh: { matrix: { from: [client-a, fw-a, server], rate: 2/s } }',
+  signals(id, params) {
+    const resolutionNs = Math.ceil(NS_PER_S / params.rate);
+    const boolean = { valueType: 'boolean', unit: '', resolutionNs } as const;
+    return [
+      { ...boolean, path: `${id}.ok`, about: 'every sender reaches every receiver' },
+      {
+        path: `${id}.cut`,
+        about: "who does not reach whom, such as 'a, b > c; c > a, b', or 'none'",
+        valueType: 'state',
+        unit: '',
+        resolutionNs,
+      },
+      {
+        path: `${id}.unreachable`,
+        about: 'pairs whose sender does not reach its receiver',
+        valueType: 'count',
+        unit: 'pairs',
+        resolutionNs,
+      },
+      ...pairsOf(id, params).map(({ signal }) => ({
+        ...boolean,
+        path: signal,
+        about: "loss from the first node to the second is below its limit, over the window of 'ok'",
+      })),
+    ];
+  },
+  reaches: pairsOf,
+  refuse(params, topology) {
+    const unknown =
+      refuseNodes(params.from, topology, ['from']) ?? refuseNodes(params.to, topology, ['to']);
+    if (unknown !== undefined) return unknown;
+    const pairs = pairsOf('', params);
+    if (pairs.length === 0 || pairs.length > MOST_PAIRS) {
+      return {
+        message: `these nodes make ${pairs.length} pairs`,
+        expected: `1 to ${MOST_PAIRS}`,
+        path: ['from'],
+      };
+    }
+    if (pairs.length * params.rate > MOST_PACKETS_PER_S) {
+      const message = `${pairs.length} pairs at ${params.rate}/s send ${pairs.length * params.rate} packets a second`;
+      return { message, expected: `at most ${MOST_PACKETS_PER_S}`, path: ['rate'] };
+    }
+    const receivers = [...new Set(pairs.map(({ to }) => to))];
+    const stranger = Object.keys(params.addresses).find((node) => !receivers.includes(node));
+    if (stranger !== undefined) {
+      return {
+        ...notInLab('node', stranger, receivers),
+        message: `'${stranger}' is no receiver of this matrix`,
+        path: ['addresses', stranger],
+      };
+    }
+    for (const pair of pairs) {
+      const refusal = refusePackets(flowOf(pair, params), topology);
+      if (refusal === undefined) continue;
+      return refusal.path?.[0] === 'address'
+        ? { ...refusal, path: ['addresses', pair.to] }
+        : refusal;
+    }
+    return undefined;
+  },
+  load: async () => (await import('./matrix-run.ts')).startMatrix,
+};

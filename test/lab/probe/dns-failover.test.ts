@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { scratch } from '../../scratch.ts';
+import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+
+describe('DNS failover by gdnsd', function () {
+  this.timeout(600_000);
+  const directory = scratch();
+
+  it('moves clients over the time for which they keep an answer, and never those that resolve once', async () => {
+    // a run writes the versions of its packages beside the lab
+    for (const path of ['labs/dns-sites', 'scenarios/dns-failover.yml']) {
+      cpSync(new URL(`../../../${path}`, import.meta.url), join(directory.path(), path), {
+        recursive: true,
+      });
+    }
+    const set = ['ttl=10', 'pin=40s', 'outage=65s'].flatMap((each) => ['--set', each]);
+    const run = await chaosRun(
+      join(directory.path(), 'scenarios/dns-failover.yml'),
+      '--kernel',
+      'embedded',
+      ...set,
+    );
+    const report = onlyReport(run);
+    assert.equal(report.verdict.outcome, 'pass', run.output);
+    // the third failed check, 5 s apart, times out after 2 s; gdnsd takes up to 1 s more, and clients ask every second
+    const detectedS = measure(report, 'detected');
+    assert.ok(detectedS >= 12 && detectedS <= 19.1, String(detectedS));
+    for (const [clients, keptS] of [
+      ['honouring', 10],
+      ['pinning', 40],
+    ] as const) {
+      for (const percent of [50, 90, 99, 100]) {
+        const tailS = measure(report, `${clients}-${percent}`) - detectedS;
+        assert.ok(
+          Math.abs(tailS - (keptS * percent) / 100) <= 1.5,
+          `${clients}-${percent}: ${tailS}`,
+        );
+      }
+    }
+    assert.equal(measure(report, 'once-moved'), 0);
+  });
+});
