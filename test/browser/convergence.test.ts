@@ -42,7 +42,7 @@ describe('convergence in report.html', () => {
   it('shows what daemons said as text, and every node when asked', async () => {
     await first.locator('summary').first().click();
     assert.ok((await first.innerText()).includes(`3000.000 ms, r1: ${MARKUP}`));
-    assert.equal(await first.locator('.of-node').count(), 4);
+    assert.equal(await first.locator('.of-node').count(), 1);
     await first.getByRole('button').click();
     assert.equal(await first.locator('.of-node').count(), 5);
   });

@@ -23,7 +23,7 @@ import { glued } from './words.ts';
 
 /** What is drawn before somebody asks for more. */
 const FIRST_EVENTS = 4;
-const FIRST_NODES = 4;
+const FIRST_NODES = 1;
 
 /** For each edge of a fault: how long flows and tables took, and where the time went. */
 export function Convergence() {
