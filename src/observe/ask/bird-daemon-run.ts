@@ -26,8 +26,8 @@ interface Connection {
   isEchoed?: boolean;
   /** by the name of an instance */
   readonly protocols: Map<string, BirdProtocol>;
-  /** the instances that have our debug flags */
-  readonly debugged: Set<string>;
+  /** the debug flags that we have given to each instance */
+  readonly flags: Map<string, string>;
 }
 
 /** Follows the BIRD of one node through its restarts. Its messages bear no time, so they are dated on arrival. */
@@ -65,7 +65,6 @@ export class BirdDaemon {
   /** From now on steps and timers are emitted. Resolves when the daemon tells them. */
   async startSteps(): Promise<void> {
     for (const protocol of this.#protocols) protocol.startSteps();
-    this.#connection?.debugged.clear();
     await this.#converse();
   }
 
@@ -95,7 +94,7 @@ export class BirdDaemon {
         if (this.#connection !== undefined) this.#onGone();
       },
     });
-    return control && { control, protocols: new Map(), debugged: new Set() };
+    return control && { control, protocols: new Map(), flags: new Map() };
   }
 
   async #askWhileDue(connection: Connection): Promise<void> {
@@ -174,14 +173,17 @@ export class BirdDaemon {
   /** True: some instances did not have our flags yet. */
   async #debugNew(connection: Connection, instances: readonly BirdInstance[]): Promise<boolean> {
     let hasNew = false;
-    for (const instance of instances) {
-      const protocol = this.#protocols.find(({ dialect }) => dialect.owns(instance));
-      if (protocol === undefined || connection.debugged.has(instance.name)) continue;
-      hasNew = true;
-      protocol.onConfigured();
-      connection.protocols.set(instance.name, protocol);
-      connection.debugged.add(instance.name);
-      await this.#ask(connection, `debug '${instance.name}' { ${protocol.debugs.join(', ')} }`);
+    for (const protocol of this.#protocols) {
+      const own = instances.filter((instance) => protocol.dialect.owns(instance));
+      const flags = protocol.flagsFor(own);
+      for (const { name } of own) {
+        if (connection.flags.get(name) === flags) continue;
+        hasNew = true;
+        protocol.onConfigured();
+        connection.protocols.set(name, protocol);
+        connection.flags.set(name, flags);
+        await this.#ask(connection, `debug '${name}' ${flags}`);
+      }
     }
     return hasNew;
   }
@@ -216,7 +218,7 @@ export class BirdDaemon {
     const nowNs = this.#context.now();
     if (message.startsWith('Reconfigur')) {
       // a new configuration brings its own debug flags
-      connection.debugged.clear();
+      connection.flags.clear();
       this.#onLoss(nowNs);
     }
     const protocol = connection.protocols.get(instanceOf(message) ?? '');

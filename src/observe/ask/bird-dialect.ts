@@ -28,7 +28,8 @@ export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
   /** Finds in its table the seconds that are left of timers which change a neighbour's state. */
   readonly countdown?: RegExp;
   readonly tick?: TickRule;
-  readonly stepDebugs: readonly string[];
+  /** the flags that its steps need on top */
+  stepDebugs?(instances: readonly BirdInstance[]): readonly string[];
   readonly steps: readonly StepRule[];
   readonly timers: Readonly<Record<string, readonly TimerRule[]>>;
 }

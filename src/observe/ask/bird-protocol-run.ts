@@ -1,5 +1,5 @@
 import type { RoutingStep } from '../../record/routing-events.ts';
-import type { BirdDialect } from './bird-dialect.ts';
+import type { BirdDialect, BirdInstance } from './bird-dialect.ts';
 import { TickFinder } from './bird-tick.ts';
 import type { FrrDaemonContext } from './frr-daemon-run.ts';
 import { MS, SECONDS, type NeighborRow } from './frr-dialect.ts';
@@ -16,7 +16,7 @@ export class BirdProtocol {
   readonly table: FrrTable<NeighborRow>;
   readonly tick: TickFinder | undefined;
   /** when the first timer of its table runs out, unless a neighbour is heard before */
-  deadlineNs = Infinity;
+  deadlineNs: number = Infinity;
   readonly #source: Pick<RoutingStep, 'node' | 'protocol'>;
   readonly #context: FrrDaemonContext;
   readonly #steps: StepReader;
@@ -42,12 +42,15 @@ export class BirdProtocol {
     });
   }
 
-  get debugs(): readonly string[] {
-    return [...this.dialect.table.debugs, ...(this.#wantsSteps ? this.dialect.stepDebugs : [])];
+  /** For the command `debug`: '{ states, events }'. */
+  flagsFor(instances: readonly BirdInstance[]): string {
+    const ofSteps = this.#wantsSteps ? this.dialect.stepDebugs?.(instances) : undefined;
+    return `{ ${[...this.dialect.table.debugs, ...(ofSteps ?? [])].join(', ')} }`;
   }
 
   startSteps(): void {
     this.#wantsSteps = true;
+    this.onConfigured();
   }
 
   /** @param whyUnlogged why no messages will come, if so */

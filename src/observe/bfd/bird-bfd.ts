@@ -61,7 +61,6 @@ export const birdBfd: BirdDialect<BirdBfdSession> = {
   },
   // BFD has a thread of its own, and only messages of the main thread are echoed
   unlogged: { why: 'BIRD does not announce the changes of BFD sessions', hasFlapped },
-  stepDebugs: [],
   steps: [],
   timers: {
     [SESSIONS]: [

@@ -94,6 +94,15 @@ function lengthOf(asPath = ''): number {
   return asPath.replace(/\(.*?\)/g, '').match(/\{.*?\}|\d+/g)?.length ?? 0;
 }
 
+/** A message for each of many more routes would overflow the buffer of `echo`, and take news of sessions with it. */
+const MOST_TRACED_ROUTES = 500;
+
+function stepDebugs(instances: readonly BirdInstance[]): readonly string[] {
+  const sessions = instances.flatMap((instance) => sessionOf(instance) ?? []);
+  const routes = sessions.reduce((sum, { received, sent }) => sum + received + sent, 0);
+  return routes > MOST_TRACED_ROUTES ? [] : ['routes'];
+}
+
 export const birdBgp: BirdDialect<BirdBgpSession> = {
   protocol: 'bgp',
   owns: ({ type }) => type === 'BGP',
@@ -108,7 +117,7 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
     isUnbroken: (row, before) => isSameMoment(row.since, before.since),
   },
   countdown: /^ +(?:Hold timer|Connect delay|Error wait): +([\d.]+)\/[1-9]/gm,
-  stepDebugs: ['routes'],
+  stepDebugs,
   steps: [
     {
       stage: 'flooded',

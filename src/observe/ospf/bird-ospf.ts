@@ -83,7 +83,6 @@ export function birdOspf(version: 2 | 3): BirdDialect<BirdNeighbor> {
       awaited: /: Scheduling routing table| changed state from /,
       ticked: /: (?:Updating \w+ state|Starting routing table calculation)/,
     },
-    stepDebugs: [],
     steps: [
       {
         stage: 'flooded',
