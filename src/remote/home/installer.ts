@@ -44,7 +44,10 @@ export class Installer {
 
   /** One lab after the other: runs that start at once mostly need the same. */
   bringImages(topology: Topology, kernel: KernelName, caller: Caller): Promise<void> {
-    return (this.#turn = this.#turn.then(() => this.#bringImages(topology, kernel, caller)));
+    const brought = this.#turn.then(() => this.#bringImages(topology, kernel, caller));
+    // a failure is that of its own lab, and the next one tries anew
+    this.#turn = brought.catch(() => undefined);
+    return brought;
   }
 
   async #bringImages(
