@@ -40,6 +40,8 @@ export interface Command<A = unknown> {
   readonly onLabHost?: 'whole' | 'parts' | 'runs';
   /** What comes before a connection, which may ask for a password or fail: checks of arguments, removal of old results. */
   prepare?(args: A, io: Io): void | Promise<void>;
+  /** Its lab host cannot be reached: what is to be done before it says so. */
+  onUnreachable?(args: A): void;
   run(args: A, io: Io, host?: LabHost): Promise<number>;
 }
 

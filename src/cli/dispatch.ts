@@ -64,6 +64,7 @@ async function runCommand(
   if (options === undefined) return command.run(args, io);
   const { LabHost } = await import('../remote/home/lab-host.ts');
   await using host = await LabHost.connect(options, (line) => io.err(`${line}\n`));
+  if (host.lost.aborted) command.onUnreachable?.(args);
   if (command.onLabHost !== 'runs') host.lost.throwIfAborted();
   return command.onLabHost === 'whole'
     ? await sendErrand(host, { type: 'command', path, args }, io)

@@ -1,7 +1,9 @@
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { countText } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
+import { ifThere } from '../../host/absent.ts';
 import type { JobRun } from '../../remote/calls.ts';
 import type { Connection } from '../../remote/home/connection.ts';
 import { DetachedJob } from '../../remote/home/detached-job.ts';
@@ -41,6 +43,11 @@ export const command: Command = defineCommand({
     if (settings.junit !== undefined) prepareJunit(settings.junit);
     if (settings.out !== undefined) forgetJunit(settings.out);
     prepareSummary(settings, io);
+  },
+  // only the lab host knows which of the runs there would have been replaced
+  onUnreachable({ out }) {
+    if (out === undefined) return;
+    for (const name of ifThere([], () => readdirSync(out))) forgetJunit(join(out, name));
   },
   run: async (args, io, host) =>
     attach(await DetachedJob.find(host!, args.id), host!.connection, args, io),

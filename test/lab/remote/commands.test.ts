@@ -264,6 +264,15 @@ describe('commands with --on', () => {
       assert.deepEqual(rack.list(`reports/${id}`), ['fails-1', 'two-nodes-1']);
       assert.match(rack.read('junit.xml'), /<failure/);
       assert.deepEqual(rack.leftBehind(), []);
+
+      const results = () => rack.sh('laptop', 'find reports -name junit.xml');
+      assert.notEqual(await results(), '');
+      refused(
+        await rack.chaos(`attach --on labhost:9 --out reports/${id}`),
+        69,
+        /cannot be reached/,
+      );
+      assert.equal(await results(), '');
     });
 
     it('outlive whoever is attached, but for Ctrl-C', async () => {
