@@ -1,4 +1,3 @@
-import type { RoutingProtocol } from '../record/routing-events.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 
 /** One fact of the chain of events under a failed check. It says what happened, and never what caused it. */
@@ -16,8 +15,6 @@ export interface SignalChange {
   readonly keys: readonly [string, string];
   readonly from: NonNullable<SignalValue>;
   readonly to: NonNullable<SignalValue>;
-  /** another signal of the same observer at that moment, by its path without the id */
-  readonly read: (path: string) => SignalValue;
 }
 
 /** The log around a violation, as the rule of one observer or probe sees it. It finds the facts; the rule words them. */
@@ -32,6 +29,4 @@ export interface ChainLog {
    * @param name a plural for the frames that count as one series, from the summary of one; undefined: not this observer's
    */
   losses(protocol: string, name: (summary: string) => string | undefined): readonly ChainEvent[];
-  /** Neighbours and sessions that went or came, in the words of their daemons. */
-  detections(protocol: RoutingProtocol): readonly ChainEvent[];
 }

@@ -7,6 +7,7 @@ import { sessionPairs } from '../peers.ts';
 import { LOGGED, pairSignals } from '../session-signals.ts';
 import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { bfdChain } from './bfd-chain.ts';
 
 export interface BfdParams {
   readonly nodes?: readonly string[] | undefined;
@@ -78,6 +79,7 @@ export const bfd: ObserverKind<BfdParams> = {
       none: ['none', 'admin-down', 'down'],
     }),
   refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
+  chain: bfdChain,
   load: async () => (await import('./bfd-run.ts')).startBfd,
 };
 

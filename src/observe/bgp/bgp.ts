@@ -7,6 +7,7 @@ import { sessionPairs } from '../peers.ts';
 import { LOGGED, pairSignals } from '../session-signals.ts';
 import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { bgpChain } from './bgp-chain.ts';
 
 export interface BgpParams {
   readonly nodes?: readonly string[] | undefined;
@@ -80,6 +81,7 @@ export const bgp: ObserverKind<BgpParams> = {
       none: ['none', 'idle'],
     }),
   refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
+  chain: bgpChain,
   load: async () => (await import('./bgp-run.ts')).startBgp,
 };
 

@@ -5,6 +5,7 @@ import type { ObserverKind } from '../observer.ts';
 import { names, poll } from '../parameters.ts';
 import { LOGGED, pairSignals } from '../session-signals.ts';
 import { shownOfNeighbours } from '../shown.ts';
+import { isisChain } from './isis-chain.ts';
 
 export interface IsisParams {
   readonly nodes?: readonly string[] | undefined;
@@ -51,5 +52,6 @@ export const isis: ObserverKind<IsisParams> = {
       { good: 'up', none: ['none'] },
     ),
   refuse: ({ nodes }, topology) => refuseFrrNodes(nodes, topology),
+  chain: isisChain,
   load: async () => (await import('./isis-run.ts')).startIsis,
 };

@@ -6,6 +6,7 @@ import { names, poll } from '../parameters.ts';
 import { LOGGED } from '../session-signals.ts';
 import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
+import { ospfChain } from './ospf-chain.ts';
 
 export interface OspfParams {
   readonly nodes?: readonly string[] | undefined;
@@ -79,5 +80,6 @@ export const ospf: ObserverKind<OspfParams> = {
       { good: 'full', none: ['none', 'down'] },
     ),
   refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
+  chain: ospfChain,
   load: async () => (await import('./ospf-run.ts')).startOspf,
 };

@@ -7,6 +7,7 @@ import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { names } from '../parameters.ts';
 import { instance } from '../signal-path.ts';
+import { routesChain } from './routes-chain.ts';
 
 export interface RoutesParams {
   readonly nodes?: readonly string[] | undefined;
@@ -92,6 +93,7 @@ export const routes: ObserverKind<RoutesParams> = {
     ),
   refuse: ({ nodes, prefixes = [] }, topology) =>
     refuseNodes(nodes, topology, ['nodes']) ?? refusePrefixes(prefixes),
+  chain: routesChain,
   load: async () => (await import('./routes-run.ts')).startRoutes,
 };
 

@@ -7,6 +7,7 @@ import { shownFlow } from '../ends.ts';
 import { packetSignals } from '../packets/packets.ts';
 import type { ProbeKind } from '../probe.ts';
 import { udp, udpShape, type UdpParams } from '../udp/udp.ts';
+import { pathChain } from './path-chain.ts';
 
 export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
   /** several: they all hold `address`, or may come to hold it */
@@ -105,5 +106,6 @@ export const path: ProbeKind<PathParams> = {
       refuseLinks(params.over, topology, ['over'])
     );
   },
+  chain: pathChain,
   load: async () => (await import('./path-run.ts')).startPath,
 };

@@ -1,7 +1,7 @@
-import { lastStepAt, valueAt, type SignalHistory } from '../../check/signal-history.ts';
+import { lastStepAt, type SignalHistory } from '../../check/signal-history.ts';
 import type { Span } from '../../check/truth.ts';
 import { textOfNs } from '../../check/words.ts';
-import type { ChainEvent, ChainLog, SignalChange } from '../../observe/chain.ts';
+import type { ChainLog, SignalChange } from '../../observe/chain.ts';
 import type { ChainSource } from './chain-source.ts';
 import { lostFrames } from './lost-frames.ts';
 
@@ -14,28 +14,13 @@ export function chainLog(id: string, span: Span, source: ChainSource): ChainLog 
         const keys = keysOf(history.name, `${id}.${name}`);
         if (keys === undefined) return [];
         return [...knownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
-          const text = say({
-            keys,
-            from,
-            to,
-            read: (path) => valueAt(histories.get(`${id}.${path}`), atNs),
-          });
+          const text = say({ keys, from, to });
           if (text === undefined) return [];
           const doubt = earliestNs < atNs ? ` (at some time since ${textOfNs(earliestNs)})` : '';
           return [{ atNs, text: text + doubt }];
         });
       }),
     losses: (protocol, name) => lostFrames(protocol, name, span, source),
-    detections: (protocol) =>
-      source.events.flatMap((event): ChainEvent[] =>
-        event.type === 'routing-step' &&
-        event.protocol === protocol &&
-        event.stage === 'detected' &&
-        event.since >= span.fromNs &&
-        event.since <= span.toNs
-          ? [{ atNs: event.since, text: `${event.node}: ${event.what}` }]
-          : [],
-      ),
   };
 }
 

@@ -39,7 +39,7 @@ export function lostFrames(
       const { count, link, fromNs, toNs } = streak;
       const fate = mayHaveWaited(streak, source) ? 'lost or held up' : 'lost';
       const where = `${link} toward ${endsOf(streak)?.to.node ?? 'its other end'}`;
-      const text = `${count} ${frames[0]!.plural} were ${fate} in a row on ${where}, until ${textOfNs(toNs)}`;
+      const text = `${count} ${frames[0]!.plural} were ${fate} in a row on ${where}, by ${textOfNs(toNs)}`;
       return { atNs: fromNs, untilNs: toNs, text };
     }),
   );

@@ -26,8 +26,8 @@ when: 31.94 s .. 32.33 s, 44.94 s .. 45.33 s, 100.94 s .. 101.33 s, 188.94 s .. 
 
 what happened:
  20.000 s  step bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms
-223.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, until 224.3 s
-255.310 s  gw: 5 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, until 259.3 s
+223.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, by 224.3 s
+255.310 s  gw: 5 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, by 259.3 s
 257.939 s  gw: fw-b took the address of group 51
 257.939 s  the violation begins: gw.masters = 2
 260.330 s  gw: fw-b no longer held the address of group 51
@@ -70,7 +70,7 @@ when: 450 s .. 476.2 s
 
 what happened:
 430.000 s  step deaf: black-hole
-430.310 s  gw: 45 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, until 474.3 s
+430.310 s  gw: 45 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, by 474.3 s
 432.939 s  gw: fw-b took the address of group 51
 450.000 s  the violation begins: tree.roots = 2
 475.000 s  step deaf: out of force
@@ -89,7 +89,7 @@ note: known: probes of site b cross the link
 what happened:
 340.000 s  step flapping: black-hole, 2s of every 6s
 340.020 s  the violation begins: users-b.ok = false
-340.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, until 341.3 s
+340.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, by 341.3 s
 342.000 s  step flapping: out of force
 342.950 s  the violation ends: users-b.ok = true
 run: 20261121-093000-flaky-wan-1

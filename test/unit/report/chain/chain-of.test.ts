@@ -75,7 +75,7 @@ describe('the chain of events under a check', () => {
     const signals = { 'holds["fw-b"]': { 0: false, 14: true, 31: false, 50: true } };
     assert.deepEqual(chainLines(chain({ signals, more: lost })), [
       '10.000 s  step cut: black-hole dci',
-      '11.000 s  x: 3 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, until 13 s',
+      '11.000 s  x: 3 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, by 13 s',
       '14.000 s  x: fw-b took the address of group 51',
       '14.000 s  the violation begins: x.n = 2',
       '30.000 s  step cut: out of force',
@@ -144,9 +144,19 @@ describe('the chain of events under a check', () => {
     it(`proves no loss by a ${hole.type}, and no row across it`, () => {
       const more = [...lost, { ...hole, since: 12.4 * S, t: 12.6 * S }];
       assert.deepEqual(seen({ more }), []);
-      assert.match(seen({ more: [...more, dose('cut')] }).join(), /^2 adverts .* until 12 s$/);
+      assert.match(seen({ more: [...more, dose('cut')] }).join(), /^2 adverts .* by 12 s$/);
     });
   }
+
+  it('counts the hellos of one version of OSPF as a row, whomever they name', () => {
+    const hello = 'OSPFv3 hello of 1.1.1.1 area 0.0.0.0 from fe80::1, hears';
+    const more = [
+      ...frames('in', [11], `${hello} 2.2.2.2`, 'ospf'),
+      ...frames('in', [12], `${hello} nobody`, 'ospf'),
+    ];
+    assert.match(seen({ kind: 'ospf', params: { version: 3 }, more })[0], /^2 OSPFv3 hellos of 1/);
+    assert.deepEqual(seen({ kind: 'ospf', params: { version: 2 }, more }), []);
+  });
 
   it('does not call frames lost that may have waited', () => {
     assert.match(seen({ more: [...lost, dose('delay')] })[0], /lost or held up/);
@@ -193,6 +203,14 @@ describe('the chain of events under a check', () => {
     ['quorum', 'leader', 'a', 'b', 'a majority followed b'],
     ['replication', 'role["b"]', 'replica', 'primary', 'b went from replica to primary'],
     ['traffic', 'overflow["dci"]', 0, 40, 'dci dropped frames for want of room'],
+    ['ospf', 'state["a","b"]', 'full', 'init', 'a lost its OSPF adjacency with b'],
+    ['isis', 'state["a","b"]', 'initializing', 'up', 'a had its IS-IS adjacency with b up'],
+    ['bgp', 'state["a","b"]', 'established', 'idle', 'a lost its BGP session with b'],
+    ['bfd', 'diagnostic["a","b"]', 'none', 'path-down', 'the diagnostic of a for b was path-down'],
+    ['routes', 'via["a","::/0"]', 'b', 'c', 'a had the next hop c for ::/0'],
+    ['arp', 'owner["h"]', 'a', 'b', 'h had 2001:db8::1 at b'],
+    ['conntrack', 'survived', 0, 2, 'a session had gone on through the other firewall'],
+    ['path', 'way', 'ab', 'ac > cb', 'packets went by ac > cb'],
     ['http', 'problem', 'none', 'refused', 'a request failed: refused'],
     ['ledger', 'told["c"]', 'acked', 'failed', 'a request of c failed'],
   ];

@@ -1,0 +1,16 @@
+import type { ChainEvent, ChainLog } from '../chain.ts';
+import { neighborChain } from '../neighbor-chain.ts';
+
+export function ospfChain(
+  log: ChainLog,
+  { version }: { readonly version: number },
+): readonly ChainEvent[] {
+  const protocol = version === 3 ? 'OSPFv3' : 'OSPF';
+  return [
+    ...log.losses('ospf', (summary) => {
+      const [, named, router = ''] = /(\S+) hello of (\S+)/u.exec(summary) ?? [];
+      return named === protocol ? `${protocol} hellos of ${router}` : undefined;
+    }),
+    ...neighborChain(log, `${protocol} adjacency`, 'full'),
+  ];
+}
