@@ -1,6 +1,7 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { frrDirectories, frrNotices, frrPrograms, frrStart } from './frr-parts.ts';
 import {
+  KEEPALIVED_CONFIGURATION,
   keepalivedDirectories,
   keepalivedFiles,
   keepalivedPrograms,
@@ -12,7 +13,6 @@ import { routerSysctls } from './sysctl.ts';
 
 const RULES = '/etc/nftables.conf';
 const CONNTRACKD = '/etc/conntrackd/conntrackd.conf';
-const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 
 /** A firewall is several daemons in one node; which, the bound files say. */
 export const firewall: Image = {
@@ -66,7 +66,7 @@ function startFirewall(node: TopologyNode, _links: unknown, files: BoundFiles): 
     services: [
       ...(routing?.services ?? []),
       ...(has(CONNTRACKD) ? [conntrackdService] : []),
-      ...(has(KEEPALIVED) ? [keepalivedService] : []),
+      ...(has(KEEPALIVED_CONFIGURATION) ? [keepalivedService(files)] : []),
     ],
     configure: routing?.configure ?? [],
     ...(routing?.configureSays && { configureSays: routing.configureSays }),

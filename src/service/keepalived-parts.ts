@@ -1,12 +1,14 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import type { Complaints } from './complaints.ts';
-import type { PrivateDirectory, ServiceSpec } from './service.ts';
+import type { BoundFiles, PrivateDirectory, ServiceSpec } from './service.ts';
 
 export const keepalivedDirectories: readonly PrivateDirectory[] = [
   { path: '/etc/keepalived', mode: 0o755 },
 ];
 
 export const keepalivedPrograms: readonly string[] = ['/usr/sbin/keepalived'];
+
+export const KEEPALIVED_CONFIGURATION = '/etc/keepalived/keepalived.conf';
 
 /** The name of the file that `keepalived.conf` includes to get at the node's `env`. */
 const DEFINITIONS = '/etc/keepalived/node.conf';
@@ -32,15 +34,20 @@ const complaints: Complaints = {
  * Foreground (-n), log to standard output (-l) and nowhere else (-G), with transitions (-D).
  *
  * After `exec`: an instance whose interface has no address yet sends its first adverts from 0.0.0.0.
- * /run/vrrp.pid is written by the VRRP child once it runs; keepalived.pid is there before.
+ * Each child writes its pid file once it runs; keepalived.pid is there before. A load balancer without VRRP has no VRRP child.
  */
-export const keepalivedService: ServiceSpec = {
-  name: 'keepalived',
-  argv: ['/usr/sbin/keepalived', '-n', '-l', '-G', '-D', '-f', '/etc/keepalived/keepalived.conf'],
-  readyPath: '/run/vrrp.pid',
-  afterExec: true,
-  complaints,
-};
+export function keepalivedService(files: BoundFiles): ServiceSpec {
+  const config = files(KEEPALIVED_CONFIGURATION) ?? '';
+  const onlyBalances =
+    /^[ \t]*virtual_server\s/m.test(config) && !/^[ \t]*vrrp_instance\s/m.test(config);
+  return {
+    name: 'keepalived',
+    argv: ['/usr/sbin/keepalived', '-n', '-l', '-G', '-D', '-f', KEEPALIVED_CONFIGURATION],
+    readyPath: onlyBalances ? '/run/checkers.pid' : '/run/vrrp.pid',
+    afterExec: true,
+    complaints,
+  };
+}
 
 /**
  * The node's `env` as definitions of keepalived.conf(5) (`$NAME=value`), in a file that the configuration may

@@ -20,10 +20,10 @@ export const keepalived: Image = {
     '<any>': "a definition '$NAME' for a keepalived.conf that says 'include node.conf'",
   },
   sysctls: routerSysctls,
-  start: (node) => ({
+  start: (node, _links, files) => ({
     files: keepalivedFiles(node),
     setUp: [],
-    services: [keepalivedService],
+    services: [keepalivedService(files)],
     configure: [],
   }),
 };

@@ -217,6 +217,14 @@ segment-routing
 });
 
 describe('service: keepalived and firewall', () => {
+  it('waits for the health checker of a keepalived that has no VRRP instance', () => {
+    const readyPath = (config: string) =>
+      start('keepalived', { '/etc/keepalived/keepalived.conf': config }).services[0]?.readyPath;
+    const balancer = 'virtual_server 192.0.2.1 80 {\n}\n';
+    assert.equal(readyPath(`# vrrp_instance a\n${balancer}`), '/run/checkers.pid');
+    assert.equal(readyPath(`${balancer}vrrp_instance a {\n}\n`), '/run/vrrp.pid');
+  });
+
   it("gives keepalived the node's env as definitions", () => {
     const started = start('keepalived', {}, node({ ADVERT: '0.1', B: 'x y', 'not-a-name': '1' }));
     assert.deepEqual(started.files, { '/etc/keepalived/node.conf': '$ADVERT=0.1\n$B=x y\n' });
