@@ -1,0 +1,89 @@
+name: route-health-injection
+about: >
+  The load balancers of two sites announce a service's address while their health check passes. How long are users without the
+  service when a server hangs, and how often does packet loss withdraw the route of a healthy one?
+tags: [routing]
+
+lab: ../labs/route-health/route-health.clab.yml
+
+params:
+  loss:
+    {
+      default: 10%,
+      min: 1%,
+      max: 50%,
+      about: 'of each frame, both ways, between load balancer and server',
+    }
+  lasting: { default: 60s, min: 10s, max: 1h, about: 'of the loss at one site, and again at both' }
+
+observe:
+  eager-vip: { address: { address: 192.0.2.2, nodes: [lb-a, lb-b] } }
+  patient-vip: { address: { address: 192.0.2.3, nodes: [lb-a, lb-b] } }
+
+probes:
+  # users wait long enough for TCP to send a lost SYN again; the health check does not
+  unchecked: { http: &get { from: users, to: 192.0.2.1, rate: 2/s, timeout: 2500ms } }
+  eager: { http: { <<: *get, to: 192.0.2.2 } }
+  patient: { http: { <<: *get, to: 192.0.2.3 } }
+  fail-open: { http: { <<: *get, to: 198.51.100.1 } }
+  unchecked-session: { http: &session { <<: *get, session: true, rate: 1/s } }
+  eager-session: { http: { <<: *session, to: 192.0.2.2 } }
+  patient-session: { http: { <<: *session, to: 192.0.2.3 } }
+
+ready:
+  within: 60s
+  hold: 2s
+  that:
+    [
+      eager-vip.holders == 2,
+      patient-vip.holders == 2,
+      unchecked.ok,
+      eager.ok,
+      patient.ok,
+      fail-open.ok,
+    ]
+
+timeline:
+  - id: hang
+    at: 1s
+    for: 12s
+    pause: { node: web-a, service: nginx }
+  - id: one
+    after: hang + 7s
+    for: $lasting
+    impair: { link: backend-a, loss: $loss }
+  - id: both
+    after: one + 5s
+    for: $lasting
+    faults:
+      - impair: { link: backend-a, loss: $loss }
+      - impair: { link: backend-b, loss: $loss }
+
+recovery: { until: ready, at-most: 30s }
+
+measure:
+  unchecked-outage: { time: not unchecked.answered, during: each step }
+  eager-outage: { time: not eager.answered, during: each step }
+  patient-outage: { time: not patient.answered, during: each step }
+  fail-open-outage: { time: not fail-open.answered, during: each step }
+  eager-withdrawals: { count: 'not eager-vip.holds["lb-a"]', during: one }
+  patient-withdrawals: { count: 'not patient-vip.holds["lb-a"]', during: one }
+  unchecked-resets: { count: unchecked-session.session == reset, during: one }
+  eager-resets: { count: eager-session.session == reset, during: one }
+  patient-resets: { count: patient-session.session == reset, during: one }
+  eager-nowhere: { time: eager-vip.holders == 0, during: both }
+  patient-nowhere: { time: patient-vip.holders == 0, during: both }
+
+answer: >
+  A hung server cost users {eager-outage[hang]} where one failed check withdraws the route, and {patient-outage[hang]} where it takes
+  three. False withdrawals under loss: {eager-withdrawals} against {patient-withdrawals}
+
+expect:
+  - name: one failed check moves the users of a hung server
+    back: eager.ok
+    of: hang.start
+    within: 4s
+  - name: three failed checks move them too
+    back: patient.ok
+    of: hang.start
+    within: 8s
