@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { scratch } from '../../scratch.ts';
+import { assertNear, FrrRun, RESOLUTION } from './frr/frr-run.ts';
+import { witnessSeeds } from './witness-seeds.ts';
+
+const UP = { ospf: 'full', ospf6: 'full', isis: 'up', bgp: 'established', bfd: 'up' };
+
+/** What `log-adjacency-changes` and `log-neighbor-changes` write to a daemon's log file. No observer reads these lines. */
+const NEW_STATE = {
+  ospf: /AdjChg: Nbr 10\..* -> (\S+)/,
+  ospf6: /AdjChg: Nbr 10\..* -> (\S+)/,
+  isis: /%ADJCHANGE: .* changed from \w+ to (\w+)/,
+  bgp: /%ADJCHANGE: .* vrf default (\w+)/,
+};
+
+const edges = (states, wasUp) =>
+  states.filter(({ isUp }, i) => isUp !== (states[i - 1]?.isUp ?? wasUp));
+
+/** On the wall clock. */
+function logged(run, node, protocol) {
+  const states = run.lines(`logs/${node}/${protocol}d.log`).flatMap((line) => {
+    const [, state] = NEW_STATE[protocol].exec(line) ?? [];
+    if (state === undefined) return [];
+    const [, whole, fraction] = /^(\S+ [\d:]+)(\.\d+)/.exec(line);
+    return {
+      at: Date.parse(`${whole} UTC`) / 1000 + Number(fraction),
+      isUp: /Full|Up/.test(state),
+    };
+  });
+  return edges(states, false);
+}
+
+/** The state that a router puts into its own BFD packets. */
+function sent(frames, node) {
+  const own = frames.filter(
+    (each) => each.protocol === 'bfd' && each.end === `${node}:eth1` && !each.isInbound,
+  );
+  return edges(
+    own.map(({ at, isBfdUp }) => ({ at, isUp: isBfdUp })),
+    true,
+  );
+}
+
+/** The wall clock at ready, without an observer: the black hole of 2 s to 12 s ends OSPFv3 4 s after the last hello. */
+function wallClockAtReady(run, frames) {
+  const hello = frames.findLast(
+    ({ protocol, end, isInbound, at }) =>
+      protocol === 'ospf6' && end === 'r1:eth1' && isInbound && at < 10,
+  );
+  return logged(run, 'r1', 'ospf6').find(({ isUp }) => !isUp).at - (hello.at + 4);
+}
+
+describe('observers of FRR 8.4 and 10.3, against log files and decoded frames', function () {
+  this.timeout(600_000);
+  const { path } = scratch();
+
+  for (const seed of witnessSeeds) {
+    it(`miss no change of a flapping link, invent none, and date each (seed ${seed})`, () => {
+      const run = new FrrRun('flapping.yml', seed, path());
+      const frames = run.frames();
+      const readyAt = wallClockAtReady(run, frames);
+      // sessions end when the lab is taken down, less than a millisecond after that
+      const endAt = run.events.find(({ type }) => type === 'settled').at - RESOLUTION;
+      const isInRun = ({ at }) => at > 0 && at < endAt;
+      for (const [protocol, up] of Object.entries(UP)) {
+        for (const [node, peer] of [
+          ['r1', 'r2'],
+          ['r2', 'r1'],
+        ]) {
+          const what = `${protocol} of ${node}`;
+          const witnessed = (
+            protocol === 'bfd'
+              ? sent(frames, node)
+              : logged(run, node, protocol).map((edge) => ({ ...edge, at: edge.at - readyAt }))
+          ).filter(isInRun);
+          const history = run.history(`${protocol}.state["${node}","${peer}"]`).filter(isInRun);
+          assert.ok(
+            history.every(({ value }) => value !== null),
+            `${what} was unknown`,
+          );
+          const observed = edges(
+            history.map(({ at, value }) => ({ at, isUp: value === up })),
+            true,
+          );
+          assert.ok(witnessed.length >= 2, what);
+          for (const told of [observed, run.steps(node, protocol, 'detected').filter(isInRun)]) {
+            assert.equal(told.length, witnessed.length, what);
+            told.forEach(({ at }, i) => assertNear(at, witnessed[i].at, RESOLUTION, what));
+          }
+          if (protocol.startsWith('ospf')) continue;
+          const flaps = run.valueAt(`${protocol}.flaps["${node}","${peer}"]`, endAt);
+          assert.equal(flaps, witnessed.length / 2, what);
+        }
+      }
+    });
+  }
+});

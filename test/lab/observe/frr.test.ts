@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { zebra } from '../../../src/observe/ask/frr-zebra.ts';
+import { bfdd } from '../../../src/observe/bfd/frr-bfd.ts';
+import { bgpd } from '../../../src/observe/bgp/frr-bgp.ts';
+import { isisd } from '../../../src/observe/isis/frr-isis.ts';
+import { ospf6d, ospfd } from '../../../src/observe/ospf/frr-ospf.ts';
+import { SEED } from '../run/chaos-run.ts';
+import { assertNear, FrrRun, RESOLUTION } from './frr/frr-run.ts';
+
+describe('observers of FRR', function () {
+  this.timeout(600_000);
+  let directory;
+  before(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-frr-'))));
+  after(() => rmSync(directory, { recursive: true, force: true }));
+  const play = (scenario) => new FrrRun(scenario, SEED, mkdtempSync(join(directory, 'run-')));
+
+  describe('show what the timers promise', () => {
+    const [REMOVAL, CUT, HOLE, HEALED] = [1, 10, 30, 211];
+    let run, frames;
+    before(() => {
+      run = play('physics.yml');
+      frames = run.frames();
+    });
+
+    const NAMES = { eth1: /eth1 went down/, eth2: /(eth2|10\.0\.2\.\d) went down/ };
+    const lossAfter = (seconds, node, protocol, link) =>
+      run
+        .steps(node, protocol, 'detected')
+        .find(({ at, what }) => at >= seconds && NAMES[link].test(what));
+
+    for (const [node, peer, release] of [
+      ['r1', 'r2', '8.4'],
+      ['r2', 'r1', '10.3'],
+    ]) {
+      const ofPair = (name, seconds) => run.valueAt(`${name}["${node}","${peer}"]`, seconds);
+
+      for (const [protocol, link, timer, seconds, words] of [
+        ['ospf', 'eth2', 'dead', 40, /dead interval/],
+        ['ospf', 'eth1', 'dead', 4, /dead interval/],
+        ['ospf6', 'eth1', 'dead', 4, /dead interval/],
+        ['isis', 'eth2', 'hold', 30, /holding time/],
+        ['isis', 'eth1', 'hold', 3, /holding time/],
+        ['bgp', 'eth2', 'hold', 180, /hold timer/],
+        ['bgp', 'eth1', 'hold', 9, /hold timer/],
+        ['bfd', 'eth1', 'detection time', 0.9, /detection time/],
+      ]) {
+        it(`${release}: ${protocol} notices a black hole ${seconds} s after the last packet`, () => {
+          const last = frames.findLast(
+            (each) =>
+              each.protocol === protocol &&
+              each.end === `${node}:${link}` &&
+              each.isInbound &&
+              each.at < HEALED,
+          );
+          const loss = lossAfter(HOLE, node, protocol, link);
+          // poll(2) may sleep 0.1 % too long, and these daemons are woken every 10 s
+          assertNear(loss.at - last.at, seconds, RESOLUTION + 0.01);
+          assert.match(loss.what, words);
+          const { timers } = run.events.find(
+            (each) => each.timers && each.node === node && each.protocol === protocol,
+          );
+          assert.ok(
+            timers.some(({ name, valueNs }) => name === timer && valueNs === seconds * 1e9),
+          );
+        });
+      }
+
+      it(`${release}: all but BFD notice a lost carrier at once`, () => {
+        for (const protocol of ['ospf', 'ospf6', 'isis', 'bgp']) {
+          const loss = lossAfter(CUT, node, protocol, 'eth1');
+          assertNear(loss.at, CUT, 0.02, protocol);
+          assert.match(loss.what, /interface down/);
+        }
+        assertNear(lossAfter(CUT, node, 'bfd', 'eth1').at - CUT, 0.75, 0.15 + RESOLUTION);
+      });
+
+      it(`${release}: signals say why a session ended`, () => {
+        const reasons = [0, CUT + 1, HOLE + 10].map((seconds) => ofPair('bgp.reason', seconds));
+        assert.deepEqual(reasons, ['none', 'unreachable', 'hold-timer']);
+        assert.equal(ofPair('bfd.diagnostic', HOLE + 1), 'time-expired');
+        assert.equal(ofPair('bfd.detection-time', 0), 900e6);
+      });
+
+      it(`${release}: every line for a step and every answer for a timer is understood`, () => {
+        for (const { protocol, steps, timers } of [zebra, ospfd, ospf6d, isisd, bgpd, bfdd]) {
+          for (const { stage } of steps)
+            assert.ok(run.steps(node, protocol, stage).length > 0, `${protocol} ${stage}`);
+          const told = run.events.find(
+            (each) => each.timers && each.node === node && each.protocol === protocol,
+          );
+          const missing = Object.values(timers)
+            .flat()
+            .map(({ name }) => name)
+            .filter((name) => !told.timers.some((timer) => timer.name === name));
+          // IS-IS has one only with spf-delay-ietf
+          assert.deepEqual(missing, protocol === 'isis' ? ['SPF delay'] : []);
+        }
+        assert.ok(!run.events.some(({ message }) => message?.includes('only as exact')));
+      });
+    }
+
+    it('BGP withdraws a removed address in the time of its queues, and keeps a silent one for the hold time', () => {
+      const gone = run
+        .steps('r2', 'bgp', 'computed')
+        .find(({ what }) => what === 'no path to 10.9.1.1/32');
+      assertNear(gone.at - REMOVAL, 0.01 + 0.05 + 0.05, 0.02);
+      const at = (seconds) =>
+        ['via', 'paths', 'as-path-length'].map((name) => run.valueAt(`bgp.${name}["r2"]`, seconds));
+      assert.deepEqual(at(0), ['r1', 2, 1]);
+      assert.deepEqual(at(REMOVAL + 3), ['none', 0, null]);
+      assert.deepEqual(at(HOLE + 100), ['r1', 1, 1]);
+      assert.equal(run.valueAt('bgp6.paths["r2"]', HOLE), 2);
+      for (const path of ['bgp.received["r2","r1"]', 'bgp.sent["r1","r2"]']) {
+        assert.equal(run.valueAt(path, 0) - run.valueAt(path, REMOVAL + 3), 2, path);
+      }
+    });
+
+    it('keep the start of the lab out of the log', () => {
+      assert.ok(run.events.every(({ type, at }) => type !== 'routing-step' || at > -0.1));
+    });
+  });
+
+  describe('tell the truth or nothing', () => {
+    let run;
+    before(() => (run = play('mishaps.yml')));
+    const firstAfter = (seconds, path) => run.history(path).find(({ at }) => at >= seconds);
+
+    it('of a frozen daemon', () => {
+      assert.equal(run.valueAt('isis.state["r1","r2"]', 2.1), null);
+      assert.deepEqual(
+        [6.9, 9.9].map((seconds) => run.valueAt('isis.up', seconds)),
+        [null, true],
+      );
+    });
+
+    it('of a killed one, and of its successor', () => {
+      assert.equal(run.valueAt('bgp.state["r2","r1"]', 1.05), 'none');
+      assert.equal(run.valueAt('bgp.reason["r2","r1"]', 2), 'daemon-down');
+      assert.equal(run.valueAt('bgp.reason["r1","r2"]', 2), 'closed');
+      assert.ok(run.steps('r2', 'bgp', 'detected').some(({ at }) => at > 3 && at < 10));
+    });
+
+    it('of one whose clock is an hour behind', () => {
+      assertNear(firstAfter(0, 'ospf.state["r1","r2"]').at, 10.025, 0.025);
+    });
+
+    it('of a node that reboots', () => {
+      for (const path of ['ospf.full', 'ospf6.full', 'isis.up', 'bfd.up']) {
+        const values = run
+          .history(path)
+          .filter(({ at }) => at >= 10)
+          .map(({ value }) => value);
+        assert.deepEqual(
+          [values[0], values.includes(null), values.at(-1)],
+          [false, false, true],
+          path,
+        );
+      }
+    });
+
+    it('of a log that overflows with 1,000 routes', () => {
+      const received = (seconds) => run.valueAt('bgp.received["r2","r1"]', seconds);
+      assert.equal(received(22.9) - received(19.9), 1000);
+      assert.equal(firstAfter(20, 'bgp.sessions'), undefined);
+      assert.ok(run.steps('r2', 'zebra', 'in-zebra').filter(({ at }) => at > 20).length < 30);
+    });
+  });
+
+  it('move a run by milliseconds when there are five in place of one', () => {
+    const [one, five] = ['one-observer.yml', 'five-observers.yml'].map(play);
+    for (const stage of ['detected', 'flooded', 'computed']) {
+      const [few, many] = [one, five].map((run) =>
+        run.steps('r1', 'ospf6', stage).filter(({ at }) => at < 6),
+      );
+      assert.ok(few.length > 0);
+      assert.deepEqual(
+        many.map(({ what }) => what),
+        few.map(({ what }) => what),
+      );
+      many.forEach(({ at }, i) => assertNear(at, few[i].at, 0.03, stage));
+    }
+  });
+});

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const here = (path) => fileURLToPath(new URL(path, import.meta.url));
+
+/** The resolution that the observers declare, in seconds. */
+export const RESOLUTION = 0.01;
+
+function chaos(...args) {
+  const argv = [here('../../../../dist/cli/main.js'), ...args, '--quiet'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, argv, { encoding: 'utf8' });
+  assert.equal(status, 0, stdout + stderr);
+}
+
+/** A run of a scenario of this folder, in the warp clock. Times are seconds since ready. */
+export class FrrRun {
+  readonly events;
+  readonly #out;
+
+  constructor(scenario, seed, directory) {
+    this.#out = join(directory, 'run');
+    chaos(
+      'run',
+      here(scenario),
+      '--kernel',
+      'embedded',
+      '--frames',
+      '--seed',
+      String(seed),
+      '--out',
+      this.#out,
+    );
+    this.events = this.lines('events.ndjson')
+      .map((line) => JSON.parse(line))
+      .map((event) => ({ ...event, at: (event.since ?? event.t) / 1e9 }));
+  }
+
+  lines(file) {
+    return readFileSync(join(this.#out, file), 'utf8').trim().split('\n');
+  }
+
+  history(path) {
+    return this.events.filter(({ type, signal }) => type === 'signal' && signal === path);
+  }
+
+  valueAt(path, seconds) {
+    return this.history(path).findLast(({ at }) => at <= seconds).value;
+  }
+
+  steps(node, protocol, stage) {
+    return this.events.filter(
+      (each) => each.node === node && each.protocol === protocol && each.stage === stage,
+    );
+  }
+
+  /** The frames that keep neighbours alive, as tshark decodes them. */
+  frames() {
+    chaos('pcap', this.#out);
+    const filter = '(ospf.msg == 1 || isis.hello || bgp || bfd) && !icmp && !icmpv6';
+    const fields = [
+      'frame.time_epoch',
+      'frame.interface_name',
+      'frame.packet_flags_direction',
+      'frame.protocols',
+      'ospf.version',
+      'bfd.sta',
+    ];
+    const argv = ['-r', join(this.#out, 'frames.pcapng'), '-Y', filter, '-T', 'fields'];
+    // each segment is in the file twice, sent and received, and is no retransmission for that
+    argv.push(
+      '-o',
+      'tcp.analyze_sequence_numbers:false',
+      ...fields.flatMap((name) => ['-e', name]),
+    );
+    const lines = execFileSync('tshark', argv, { encoding: 'utf8', stdio: 'pipe' })
+      .trim()
+      .split('\n');
+    return lines.map((line) => {
+      const [at, end, direction, layers, ospfVersion, bfdState] = line.split('\t');
+      return {
+        at: Number(at),
+        end,
+        isInbound: Number(direction) === 1,
+        protocol: ospfVersion === '3' ? 'ospf6' : /ospf|isis|bgp|bfd/.exec(layers)[0],
+        isBfdUp: Number(bfdState) === 3,
+      };
+    });
+  }
+}
+
+export function assertNear(actual, expected, within, what = 'time') {
+  assert.ok(
+    Math.abs(actual - expected) <= within,
+    `${what}: ${actual}, not ${expected} ± ${within}`,
+  );
+}
