@@ -6,6 +6,7 @@ import { count, duration, NS_PER_S } from '../../scenario/units.ts';
 import { address, endsShape, refuseEnds, shownFlow, type ProbeEnds } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 import { requestShape, requestSignals, type RequestParams } from '../requests/requests.ts';
+import { dnsChain } from './dns-chain.ts';
 
 export interface DnsParams extends ProbeEnds, RequestParams {
   readonly port: number;
@@ -92,5 +93,6 @@ export const dns: ProbeKind<DnsParams> = {
     }
     return refuseEnds(params, topology);
   },
+  chain: dnsChain,
   load: async () => (await import('./dns-run.ts')).startDns,
 };

@@ -6,6 +6,7 @@ import { NS_PER_S, rate } from '../../scenario/units.ts';
 import { address } from '../ends.ts';
 import { packetProbeShape, refusePackets, type PacketProbeParams } from '../packets/packets.ts';
 import type { ProbeKind, ReachSignal } from '../probe.ts';
+import { matrixChain } from './matrix-chain.ts';
 
 export interface MatrixParams extends Pick<
   PacketProbeParams,
@@ -122,5 +123,6 @@ export const matrix: ProbeKind<MatrixParams> = {
     }
     return undefined;
   },
+  chain: matrixChain,
   load: async () => (await import('./matrix-run.ts')).startMatrix,
 };

@@ -211,6 +211,8 @@ describe('the chain of events under a check', () => {
     ['arp', 'owner["h"]', 'a', 'b', 'h had 2001:db8::1 at b'],
     ['conntrack', 'survived', 0, 2, 'a session had gone on through the other firewall'],
     ['path', 'way', 'ab', 'ac > cb', 'packets went by ac > cb'],
+    ['dns', 'answer', '::1', '::2', 'a lookup gave ::2'],
+    ['matrix', 'cut', 'none', 'a > b', 'these did not get through: a > b'],
     ['http', 'problem', 'none', 'refused', 'a request failed: refused'],
     ['ledger', 'told["c"]', 'acked', 'failed', 'a request of c failed'],
   ];
