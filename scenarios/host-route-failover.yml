@@ -18,17 +18,30 @@ params:
 
 observe:
   vip: { vrrp: { group: 51 } }
+  cache: { arp: { address: 10.0.0.100, nodes: [r-a] } }
   peers: { bgp: {} }
 
 probes:
   stretched: { icmp: { from: users-a, to: 10.0.0.100, rate: 50/s } }
   routed: { icmp: { from: users-a, to: 192.0.2.1, rate: 50/s } }
+  stretched-session:
+    tcp:
+      &session {
+        from: users-a,
+        to: 10.0.0.100,
+        port: 7000,
+        send: "who\n",
+        expect: server,
+        session: true,
+        rate: 1/s,
+      }
+  routed-session: { tcp: { <<: *session, to: 192.0.2.1 } }
 
 ready:
   {
     within: 60s,
     hold: 2s,
-    that: [vip.master == server-a, peers.established, stretched.ok, routed.ok],
+    that: [vip.master == server-a, peers.established, stretched.ok, routed.ok, routed-session.ok],
   }
 
 timeline:
@@ -61,9 +74,12 @@ measure:
   dead-stretched: { time: not stretched.answered, during: dead }
   dead-routed: { time: not routed.answered, during: dead }
   return-stretched: { time: not stretched.answered, during: recovery }
+  return-stale-arp: { time: cache.misled > 0, during: recovery }
   return-routed: { time: not routed.answered, during: recovery }
   planned-stretched: { time: not stretched.answered, during: planned }
   planned-routed: { time: not routed.answered, during: planned }
+  resets-stretched: { count: stretched-session.session == reset, during: planned + 5s }
+  resets-routed: { count: routed-session.session == reset, during: planned + 5s }
   unheard-stretched: { time: not stretched.answered, during: unheard }
   unheard-routed: { time: not routed.answered, during: unheard }
 

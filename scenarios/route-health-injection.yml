@@ -17,6 +17,7 @@ params:
   lasting: { default: 60s, min: 10s, max: 1h, about: 'of the loss at one site, and again at both' }
 
 observe:
+  fib: { routes: { nodes: [router], prefixes: [192.0.2.2/32, 192.0.2.3/32] } }
   eager-vip: { address: { address: 192.0.2.2, nodes: [lb-a, lb-b] } }
   patient-vip: { address: { address: 192.0.2.3, nodes: [lb-a, lb-b] } }
 
@@ -66,13 +67,13 @@ measure:
   eager-outage: { time: not eager.answered, during: each step }
   patient-outage: { time: not patient.answered, during: each step }
   fail-open-outage: { time: not fail-open.answered, during: each step }
-  eager-withdrawals: { count: 'not eager-vip.holds["lb-a"]', during: one }
-  patient-withdrawals: { count: 'not patient-vip.holds["lb-a"]', during: one }
+  eager-withdrawals: { count: 'fib.via["router","192.0.2.2/32"] != lb-a', during: one }
+  patient-withdrawals: { count: 'fib.via["router","192.0.2.3/32"] != lb-a', during: one }
   unchecked-resets: { count: unchecked-session.session == reset, during: one }
   eager-resets: { count: eager-session.session == reset, during: one }
   patient-resets: { count: patient-session.session == reset, during: one }
-  eager-nowhere: { time: eager-vip.holders == 0, during: both }
-  patient-nowhere: { time: patient-vip.holders == 0, during: both }
+  eager-nowhere: { time: 'fib.via["router","192.0.2.2/32"] == none', during: both }
+  patient-nowhere: { time: 'fib.via["router","192.0.2.3/32"] == none', during: both }
 
 answer: >
   A hung server cost users {eager-outage[hang]} where one failed check withdraws the route, and {patient-outage[hang]} where it takes

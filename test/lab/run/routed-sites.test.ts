@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { chaosRun, measure, onlyReport, type Report } from './chaos-run.ts';
+
+const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
+
+async function passingRun(scenario: string, ...params: readonly string[]): Promise<Report> {
+  const set = params.flatMap((param) => ['--set', param]);
+  const run = await chaosRun(`scenarios/${scenario}.yml`, ...set, ...WARP);
+  const report = onlyReport(run);
+  assert.equal(report.verdict.outcome, 'pass', run.output);
+  return report;
+}
+
+function assertMeasures(report: Report, ranges: Record<string, readonly [number, number]>): void {
+  for (const [name, [min, max]] of Object.entries(ranges)) {
+    const value = measure(report, name);
+    assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
+  }
+}
+
+/** What docs/findings says of these scenarios, as far as it does not depend on luck. */
+describe('routing between sites, against a stretched VLAN', function () {
+  this.timeout(600_000);
+
+  it('EVPN without flooding keeps storms and BPDUs at their site, but not a duplicate MAC address', async () => {
+    assertMeasures(await passingRun('evpn-blast-radius', 'interconnect=evpn-no-flood'), {
+      'broadcast-at-b': [0, 0],
+      'unicast-at-b': [0, 0],
+      'rogue-root-at-b': [0, 0],
+      'ip-outage': [0, 0],
+      'mac-outage': [2, 5.1],
+      'quiet-unreachable': [2.9, 3.1],
+    });
+  });
+
+  it('a host route waits for the hold time, VRRP for adverts and ARP caches, and both reset sessions', async () => {
+    assertMeasures(await passingRun('host-route-failover', 'timers=plain'), {
+      'dead-routed': [5.9, 9.3],
+      'dead-stretched': [2.5, 3.7],
+      'planned-routed': [0, 0.3],
+      'resets-routed': [1, 2],
+      'resets-stretched': [1, 2],
+      'unheard-routed': [0.7, 2.5],
+      'unheard-stretched': [0.9, 5.7],
+      'return-routed': [0, 0],
+      'return-stretched': [2, 60],
+      'return-stale-arp': [2, 60],
+    });
+  });
+
+  it('a health check withdraws the route of a hung server, and under loss of a healthy one', async () => {
+    // at this loss three checks in four fail at the handshake
+    assertMeasures(await passingRun('route-health-injection', 'loss=50%', 'lasting=12s'), {
+      'unchecked-outage[hang]': [9, 12.1],
+      'eager-outage[hang]': [0.4, 3],
+      'patient-outage[hang]': [4, 7],
+      'eager-withdrawals': [1, 12],
+      'eager-nowhere': [0.5, 12.1],
+    });
+  });
+});
