@@ -92,7 +92,7 @@ expect:
     back: routed.ok
     of: dead.start
     within: 9.5s
-  - name: the stretched VLAN fails over within four adverts
+  - name: the stretched VLAN fails over within 4 s
     back: stretched.ok
     of: dead.start
     within: 4s
