@@ -17,7 +17,7 @@ const HEADING = /^(?:Area .*:| *System Id .*|\s*|.*[Nn]ot enabled.*)$/;
 const NO_SNPA = '2020.2020.2020';
 
 /** The answer to `show isis vrf all neighbor`. Its JSON form has only one neighbour for each interface in FRR 8. */
-export function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefined {
+function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefined {
   const rows = text
     .split('\n')
     .filter((line) => !HEADING.test(line))
