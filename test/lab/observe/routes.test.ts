@@ -94,7 +94,8 @@ for (const seed of witnessSeeds) {
         );
       for (const change of silent) {
         const isNews = (each) => isNear(each, change) && /^(Deleted )?\d+: /.test(each.line);
-        assert.ok(heard.some(isNews), JSON.stringify(change));
+        const around = heard.filter(({ t }) => Math.abs(t - change.t) < 50e6);
+assert.ok(around.some(isNews), JSON.stringify([change, ...around], null, 1));
       }
       const gone = silent.filter(({ route }) => route[1] === null).map(({ route }) => route[0]);
       for (const prefix of ['10.7.0.0/16', '10.9.0.0/16']) assert.ok(gone.includes(prefix), prefix);

@@ -7,7 +7,7 @@ topology:
     image: chaos/frr
     binds: [frr.conf:/etc/frr/frr.conf:ro]
     # ospf6d takes its router id from the addresses that it finds at its start
-    cmd: sh -c 'sleep 1; cd /usr/lib/frr; ./zebra -d; ./ospfd -d; ./ospf6d -d; sleep 1; vtysh -b; exec chrt -f 1 ip -oneline -tshort monitor route link address'
+    cmd: sh -c 'sleep 1; cd /usr/lib/frr; ./zebra -d; ./ospfd -d; ./ospf6d -d; sleep 1; vtysh -b; exec chrt -f 1 ip -oneline -tshort monitor route nexthop link address'
   nodes:
     r1:
       exec:
