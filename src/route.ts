@@ -1,7 +1,10 @@
 /** A route of a node's kernel, as the wire room reports it and observers read it. */
 export interface Route {
-  /** other: it takes more than its next hops to say where it leads (labels, segments, a source) */
-  readonly action: 'forward' | 'discard' | 'throw' | 'other';
+  /**
+   * deny: a rule discards it, whatever more specific routes there are. other: it takes more than its next hops to say where
+   * it leads (labels, segments, a source).
+   */
+  readonly action: 'forward' | 'discard' | 'deny' | 'throw' | 'other';
   /** those that the kernel uses */
   readonly hops: readonly NextHop[];
 }

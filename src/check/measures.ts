@@ -208,7 +208,7 @@ function convergenceFigure(
     return noFigure(`nothing was done at ${window.text}`, null);
   const span = { fromNs: event.fromNs, toNs: event.toNs };
   const converge = context.histories.has(`${id}.way`) ? flowConvergence : tableConvergence;
-  const { outcome, fullNs, resolutionNs } = converge(id, span, context);
+  const { outcome, fullNs, resolutionNs } = converge(id, event, context);
   if (fullNs === null) {
     const watched = `the ${textOfNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end`;
     if (outcome === 'unknown') return noFigure(`${id} was not known for all of ${watched}`, span);

@@ -48,12 +48,17 @@ export function decodeAddress(message: NetlinkMessage): AddressMessage {
   const attributes = decodeAttributes(body, 8);
   // on a point-to-point link IFA_ADDRESS is the other side's
   const bytes = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(4);
-  const text = body.readUInt8(0) === AF.INET ? [...bytes].join('.') : ipv6Text(bytes);
+  const text = addressText(bytes);
   return {
     index: body.readUInt32LE(4),
     present: message.type === RTM_ADDRESS.NEW,
     address: `${text}/${String(body.readUInt8(1))}`,
   };
+}
+
+/** Of either family, by its length. */
+export function addressText(bytes: Buffer): string {
+  return bytes.length === 16 ? ipv6Text(bytes) : bytes.join('.');
 }
 
 /** RFC 5952: the longest run of zero groups (two or more, the first of equals) becomes '::'. */

@@ -2,7 +2,7 @@ import type { NextHop, Route } from '../route.ts';
 import { align4, attribute, decodeAttributes, NLM_F, u32 } from './netlink.ts';
 import type { NetlinkMessage, NetlinkRequest } from './netlink.ts';
 import type { NetlinkSocket } from './netlink-socket.ts';
-import { ipv6Text, RTM_ADDRESS } from './rtnetlink-address.ts';
+import { addressText, RTM_ADDRESS } from './rtnetlink-address.ts';
 import { awaitLinkChanges, RTM_LINK } from './rtnetlink-link.ts';
 import { AF } from './socket.ts';
 
@@ -16,10 +16,19 @@ const RTM_DELNEXTHOP = 105;
 export const ROUTE_GROUPS: readonly number[] = [7, 11, 8, 19, 24, 25, 32];
 
 const RTA = { DST: 1, OIF: 4, GATEWAY: 5, PRIORITY: 6, MULTIPATH: 9, VIA: 18, ENCAP: 22 } as const;
-const FRA_L3MDEV = 19;
+const FRA = {
+  DST: 1,
+  PRIORITY: 6,
+  SUPPRESS_PREFIXLEN: 14,
+  TABLE: 15,
+  L3MDEV: 19,
+  PROTOCOL: 21,
+} as const;
+/** of the rule that leads to the main table */
+const MAIN_PRIORITY = 32766;
 /** of a route and of a rule alike */
 const HEADER_BYTES = 12;
-const TABLE = { DEFAULT: 253, MAIN: 254 } as const;
+const TABLE = { DEFAULT: 253, MAIN: 254, LOCAL: 255 } as const;
 const PROTOCOL_BOOT = 3;
 const TYPE = { UNICAST: 1, BLACKHOLE: 6, PROHIBIT: 8, THROW: 9 } as const;
 const RTNH_F_DEAD = 1;
@@ -42,7 +51,7 @@ export function throwDefault(metric: number): NetlinkRequest {
   };
 }
 
-/** The main table of the socket's namespace, and whether it has rules besides the kernel's own and that of VRFs. */
+/** The main table of the socket's namespace, and whether it has rules that may lead elsewhere. */
 export function readRoutes(socket: NetlinkSocket): {
   readonly routes: readonly KernelRoute[];
   readonly hasRules: boolean;
@@ -54,13 +63,43 @@ export function readRoutes(socket: NetlinkSocket): {
     { about: 'list routes', type: RTM_ROUTE.GET, flags: 0, body },
     decodeRoute,
   );
-  const rules = socket.dump({ about: 'list rules', type: RTM_RULE.GET, flags: 0, body }, isPolicy);
-  return { routes: routes.filter((route) => route !== undefined), hasRules: rules.includes(true) };
+  const rules = socket.dump(
+    { about: 'list rules', type: RTM_RULE.GET, flags: 0, body },
+    decodeRule,
+  );
+  return {
+    routes: [...routes, ...rules].filter((route) => typeof route === 'object'),
+    hasRules: rules.includes('policy'),
+  };
 }
 
-function isPolicy({ body }: NetlinkMessage): boolean {
-  if (!FAMILIES.includes(body.readUInt8(0)) || body.readUInt8(4) >= TABLE.DEFAULT) return false;
-  return !decodeAttributes(body, HEADER_BYTES).has(FRA_L3MDEV);
+/** One that discards all for a prefix is the best route for it. */
+function decodeRule({ body }: NetlinkMessage): KernelRoute | 'usual' | 'policy' {
+  const [family = 0, length, , tos, table, , , kind = 0] = body;
+  const attributes = decodeAttributes(body, HEADER_BYTES);
+  if (!FAMILIES.includes(family) || attributes.has(FRA.L3MDEV)) return 'usual';
+  const isByDestination =
+    tos === 0 &&
+    body.readUInt32LE(8) === 0 &&
+    [...attributes.keys()].every((key) => Object.values<number>(FRA).includes(key));
+  if (!isByDestination) return 'policy';
+  const priority = attributes.get(FRA.PRIORITY)?.readUInt32LE(0) ?? 0;
+  if (discards(kind) && priority < MAIN_PRIORITY) {
+    return { prefix: prefixOf(body, attributes), metric: -1, action: 'deny', hops: [] };
+  }
+  const isOwn =
+    table === TABLE.LOCAL ||
+    (priority >= MAIN_PRIORITY && (table === TABLE.MAIN || table === TABLE.DEFAULT));
+  return isOwn && length === 0 ? 'usual' : 'policy';
+}
+
+function discards(kind: number): boolean {
+  return kind >= TYPE.BLACKHOLE && kind <= TYPE.PROHIBIT;
+}
+
+function prefixOf(body: Buffer, attributes: ReadonlyMap<number, Buffer>): string {
+  const any = Buffer.alloc(body.readUInt8(0) === AF.INET ? 4 : 16);
+  return `${addressText(attributes.get(RTA.DST) ?? any)}/${body.readUInt8(1)}`;
 }
 
 const SILENT_CAUSES: readonly number[] = [
@@ -76,17 +115,15 @@ export function mayChangeRoutes({ type }: NetlinkMessage): boolean {
 /** undefined: no route of the main table, or one for link-local addresses, which every interface has */
 export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undefined {
   if (type !== RTM_ROUTE.NEW && type !== RTM_ROUTE.DEL) return undefined;
-  const [family = 0, length = 0, sourceLength, tos, table, , , kind = 0] = body;
+  const [family = 0, , sourceLength, tos, table, , , kind = 0] = body;
   const flags = body.readUInt32LE(8);
   if (!FAMILIES.includes(family) || table !== TABLE.MAIN || flags & RTM_F_CLONED) return undefined;
   const attributes = decodeAttributes(body, HEADER_BYTES);
-  const destination = attributes.get(RTA.DST) ?? Buffer.alloc(family === AF.INET ? 4 : 16);
-  const prefix = `${addressText(destination)}/${length}`;
+  const prefix = prefixOf(body, attributes);
   if (prefix.startsWith('fe80:')) return undefined;
   const key = { prefix, metric: attributes.get(RTA.PRIORITY)?.readUInt32LE(0) ?? 0 };
   if (kind === TYPE.THROW) return { ...key, action: 'throw', hops: [] };
-  if (kind >= TYPE.BLACKHOLE && kind <= TYPE.PROHIBIT)
-    return { ...key, action: 'discard', hops: [] };
+  if (discards(kind)) return { ...key, action: 'discard', hops: [] };
   const several = attributes.get(RTA.MULTIPATH);
   const ifindex = attributes.get(RTA.OIF)?.readInt32LE(0) ?? 0;
   const all = several === undefined ? [{ flags, ifindex, attributes }] : [...hopsOf(several)];
@@ -123,8 +160,4 @@ function nextHop({ ifindex, attributes }: RawHop): NextHop {
   // RTA_VIA: a gateway of the other family, behind the number of that
   const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
   return { ifindex, gateway: gateway === undefined ? null : addressText(gateway) };
-}
-
-function addressText(bytes: Buffer): string {
-  return bytes.length === 4 ? bytes.join('.') : ipv6Text(bytes);
 }

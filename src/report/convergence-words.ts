@@ -33,13 +33,13 @@ export function lossText({ loss }: ReportFlow): string {
   return `${msText(loss.totalMs)} in ${loss.count} parts, longest ${msText(loss.longestMs)}`;
 }
 
-export function harmText({ blackHolesMs, loopsMs }: ReportTables): string {
-  if (blackHolesMs === null || loopsMs === null) return 'not known';
+export function harmText({ unreachableMs, loopsMs }: ReportTables): string {
+  if (unreachableMs === null || loopsMs === null) return 'not known';
   const parts = [
-    ...(blackHolesMs > 0 ? [`black holes ${msText(blackHolesMs)}`] : []),
+    ...(unreachableMs > 0 ? [msText(unreachableMs)] : []),
     ...(loopsMs > 0 ? [`loops ${msText(loopsMs)}`] : []),
   ];
-  return parts.join(', ') || 'no black hole or loop';
+  return parts.join(', ') || 'none';
 }
 
 export function firstText({ firstMs }: { readonly firstMs: number | null }): string {

@@ -1,4 +1,5 @@
 import type { CheckContext } from '../check/check-context.ts';
+import type { ConvergenceEvent } from '../check/convergence/convergence-events.ts';
 import { flowConvergence } from '../check/convergence/flow-convergence.ts';
 import type { Milestone } from '../check/convergence/routing-log.ts';
 import { tableConvergence } from '../check/convergence/table-convergence.ts';
@@ -58,13 +59,13 @@ function flowFacts(name: string, event: Span, context: CheckContext): ReportFlow
   };
 }
 
-function tableFacts(name: string, event: Span, context: CheckContext): ReportTables {
+function tableFacts(name: string, event: ConvergenceEvent, context: CheckContext): ReportTables {
   const tables = tableConvergence(name, event, context);
   return {
     ...{ name, outcome: tables.outcome, resolutionMs: toMs(tables.resolutionNs) },
     firstMs: msOrNull(tables.firstNs),
     fullMs: msOrNull(tables.fullNs),
-    blackHolesMs: msOrNull(tables.blackHolesNs),
+    unreachableMs: msOrNull(tables.unreachableNs),
     loopsMs: msOrNull(tables.loopsNs),
     nodes: tables.nodes.map(({ node, changes, firstNs, lastNs, milestones }) => ({
       ...{ node, changes, firstMs: msOrNull(firstNs), lastMs: toMs(lastNs) },

@@ -192,7 +192,7 @@ const flow = z.strictObject({
 });
 const tables = z.strictObject({
   ...converging,
-  blackHolesMs: z.number().nullable(),
+  unreachableMs: z.number().nullable(),
   loopsMs: z.number().nullable(),
   nodes: z.array(
     z.strictObject({

@@ -248,7 +248,7 @@ export interface ReportFlow extends Converging {
 }
 
 export interface ReportTables extends Converging {
-  blackHolesMs: number | null;
+  unreachableMs: number | null;
   loopsMs: number | null;
   /** the slowest first */
   nodes: {

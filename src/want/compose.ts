@@ -116,7 +116,7 @@ function faultsOf(wants: readonly WireWant[], kind: WireWant['kind']): readonly 
   );
 }
 
-function isEveryFrame(rule: { readonly match: ImpairRule['match'] }): boolean {
+export function isEveryFrame(rule: { readonly match: ImpairRule['match'] }): boolean {
   return frameClassKey(rule.match) === '';
 }
 

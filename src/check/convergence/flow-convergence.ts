@@ -34,11 +34,12 @@ export function flowConvergence(
   context: CheckContext,
 ): FlowConvergence {
   const { histories, routing } = context;
-  // a packet that is on its way when something happens is that event's
-  const span = {
-    fromNs: event.fromNs - transitNs(probe, event.fromNs, context),
-    toNs: event.toNs - transitNs(probe, event.toNs, context),
+  // a packet that is on its way when something happens is that event's, unless packets were being lost already
+  const borderNs = (atNs: number): number => {
+    const sentNs = atNs - transitNs(probe, atNs, context);
+    return valueAt(histories.get(`${probe}.answered`), sentNs) === false ? atNs : sentNs;
   };
+  const span = { fromNs: borderNs(event.fromNs), toNs: borderNs(event.toNs) };
   const resolutionNs = histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0;
   const none = { resolutionNs, firstNs: null, fullNs: null, ways: null, milestones: [] };
   const answered = stretchesOfSignal(`${probe}.answered`, histories, span);

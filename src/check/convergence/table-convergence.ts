@@ -2,7 +2,7 @@ import { groupBy } from '../../group-by.ts';
 import type { CheckContext } from '../check-context.ts';
 import { valueAt } from '../signal-history.ts';
 import { spansWhere, stretchesOfSignal, totalNs, type Span } from '../truth.ts';
-import { SUSTAINED_NS } from './convergence-events.ts';
+import { SUSTAINED_NS, type ConvergenceEvent } from './convergence-events.ts';
 import type { ConvergenceOutcome } from './flow-convergence.ts';
 import { routesText, type Milestone, type RouteChange } from './routing-log.ts';
 
@@ -13,7 +13,7 @@ export interface TableConvergence {
   readonly fullNs: number | null;
   readonly resolutionNs: number;
   /** for how long there were more of them than at ready; null: not known */
-  readonly blackHolesNs: number | null;
+  readonly unreachableNs: number | null;
   readonly loopsNs: number | null;
   /** those whose table changed, the slowest first */
   readonly nodes: readonly NodeConvergence[];
@@ -29,16 +29,18 @@ export interface NodeConvergence {
   readonly milestones: readonly Milestone[];
 }
 
+const LEAD_NOWHERE: readonly (string | null)[] = [null, 'throw', 'discard', 'deny'];
+
 export function tableConvergence(
   observer: string,
-  event: Span,
-  { histories, routing }: CheckContext,
+  event: ConvergenceEvent,
+  { histories, routing, times }: CheckContext,
 ): TableConvergence {
   const changes = routing()
     .changesIn(event)
     .filter((change) => change.observer === observer);
   const firstOf = (own: readonly RouteChange[]): number | null => {
-    const first = own.find(({ routes }) => routes.some(({ via }) => via !== null));
+    const first = own.find(({ routes }) => routes.some(({ via }) => !LEAD_NOWHERE.includes(via)));
     return first === undefined ? null : first.t - event.fromNs;
   };
   const nodes = [...groupBy(changes, ({ node }) => node)].map(([node, own]): NodeConvergence => {
@@ -59,17 +61,24 @@ export function tableConvergence(
     if (stretches.some(({ value }) => value === null)) return null;
     return spansWhere(stretches, (value) => Number(value) > Number(usual));
   };
-  const [holes, loops] = [worseThanAtReady('black-holes'), worseThanAtReady('loops')];
-  const endsNs = [changes.at(-1)?.t, holes?.at(-1)?.toNs, loops?.at(-1)?.toNs];
+  const [unreachable, loops] = [worseThanAtReady('unreachable'), worseThanAtReady('loops')];
+  const endsNs = [changes.at(-1)?.t, unreachable?.at(-1)?.toNs, loops?.at(-1)?.toNs];
   const quietNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
+  // routes that nobody has any more are missed by `complete` alone
+  const isCompleteBefore = (ns: number): boolean =>
+    valueAt(histories.get(`${observer}.complete`), ns - 1) === true;
+  const isNotHealed =
+    event.causes.every(({ kind }) => kind === 'healing') &&
+    event.causes.some(({ step }) => isCompleteBefore(times.steps.get(step)?.startNs ?? 0)) &&
+    !isCompleteBefore(event.toNs);
   let outcome: ConvergenceOutcome = changes.length > 0 ? 'converged' : 'unaffected';
-  if (holes === null || loops === null) outcome = 'unknown';
-  else if (event.toNs - quietNs < SUSTAINED_NS) outcome = 'unsettled';
+  if (unreachable === null || loops === null) outcome = 'unknown';
+  else if (isNotHealed || event.toNs - quietNs < SUSTAINED_NS) outcome = 'unsettled';
   return {
     ...{ outcome, nodes, firstNs: firstOf(changes) },
     fullNs: outcome === 'converged' ? quietNs - event.fromNs : null,
     resolutionNs: histories.get(`${observer}.changes`)?.declared?.resolutionNs ?? 0,
-    blackHolesNs: holes && totalNs(holes),
+    unreachableNs: unreachable && totalNs(unreachable),
     loopsNs: loops && totalNs(loops),
   };
 }

@@ -17,8 +17,9 @@ const UNKNOWN: Forwarding = { next: [], meets: MEETS.UNKNOWN, via: null };
 
 /** The routes of one node, and what it does by them. */
 export class ForwardingTable {
-  readonly routes: Map<string, Route> = new Map();
   state: RoutesSeen['state'] = 'unreadable';
+  readonly #routes = new Map<string, Route>();
+  readonly #denied = new Set<string>();
   readonly #node: string;
   readonly #lab: NextNodes;
   /** thousands of routes have the same few next hops */
@@ -27,6 +28,17 @@ export class ForwardingTable {
   constructor(node: string, lab: NextNodes) {
     this.#node = node;
     this.#lab = lab;
+  }
+
+  get size(): number {
+    return this.#routes.size;
+  }
+
+  set(prefix: string, route: Route | null): void {
+    if (route === null) this.#routes.delete(prefix);
+    else this.#routes.set(prefix, route);
+    if (route?.action === 'deny') this.#denied.add(prefix);
+    else this.#denied.delete(prefix);
   }
 
   /** After a change of the lab. @returns whether any of its next hops leads elsewhere */
@@ -45,8 +57,9 @@ export class ForwardingTable {
     if (host !== undefined && lab.holds(node, host)) return LOCAL;
     if (lab.interfacesIn(node, prefix).includes('lo')) return LOCAL;
     if (this.state !== 'read') return UNKNOWN;
-    const match = covering.find((each) => this.routes.has(each)) ?? '';
-    const route = this.routes.get(match);
+    if (this.#denied.size > 0 && covering.some((each) => this.#denied.has(each))) return DISCARDED;
+    const match = covering.find((each) => this.#routes.has(each)) ?? '';
+    const route = this.#routes.get(match);
     if (route === undefined || route.action === 'throw') return NO_ROUTE;
     if (route.action !== 'forward') return route.action === 'discard' ? DISCARDED : UNKNOWN;
     return together(

@@ -67,6 +67,13 @@ export class NextNodes {
     return isUp(this.#links.get(`${node} ${ifindex}`));
   }
 
+  /** None of its wires has a carrier: it is off, or unplugged. */
+  isIsolated(node: string): boolean {
+    return !this.#wiresFrom
+      .get(node)
+      ?.some(({ from }) => isUp(this.#links.get(endpointName(from))));
+  }
+
   holds(node: string, address: string): boolean {
     return this.#byHost.get(address)?.some((held) => held.node === node) ?? false;
   }
@@ -88,13 +95,11 @@ export class NextNodes {
     );
     // an unnumbered neighbour has it on another interface
     const near = here.length > 0 ? here : all.filter((held) => wiresOf(held.node).length > 0);
-    // otherwise it is behind a tunnel or the bridge of a node, which are taken to work
-    const found = near.length > 0 ? near : all;
-    const holders = [...new Set(found.map((held) => held.node))];
+    const holders = [...new Set(near.map((held) => held.node))];
     if (!this.isUp(node, ifindex)) return { holders, reached: [] };
-    const isInVrf = found.some((held) => this.#links.get(`${held.node}:${held.interface}`)?.bridge);
-    if (isInVrf || (near.length === 0 && holders.length > 1)) return null;
-    if (near.length === 0) return { holders, reached: holders };
+    const isInVrf = near.some((held) => this.#links.get(`${held.node}:${held.interface}`)?.bridge);
+    // whoever has it elsewhere may be behind a tunnel or the bridge of a node
+    if (isInVrf || (near.length === 0 && all.length > 0)) return null;
     const reached = this.#flood(wiresOf(node));
     return { holders, reached: holders.filter((holder) => reached.has(holder)) };
   }

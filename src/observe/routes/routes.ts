@@ -62,7 +62,7 @@ export const routes: ObserverKind<RoutesParams> = {
       {
         ...{ ...exact, valueType: 'state', states: FATES },
         path: instance(`${id}.fate`, node, to),
-        about: `what becomes of packets of ${node} for ${to}; of several ways the worst`,
+        about: `what becomes of packets of ${node} for ${to}; of several ways and parts the worst`,
       },
     ];
     return [
@@ -72,6 +72,11 @@ export const routes: ObserverKind<RoutesParams> = {
       },
       count(`${id}.black-holes`, 'prefixes', 'prefixes for which a route leads to nowhere'),
       count(`${id}.loops`, 'prefixes', 'prefixes for which routes lead in a circle'),
+      count(
+        `${id}.unreachable`,
+        'pairs',
+        'pairs of a node with a link up and a prefix, named or still routed, that it does not reach',
+      ),
       count(`${id}.changes`, 'changes', 'routes that came, went or changed, since the start'),
       ...senders(params, topology).flatMap((node) => [
         count(instance(`${id}.size`, node), 'prefixes', `prefixes in the table of ${node}`),

@@ -9,11 +9,15 @@ export class PacketOrder {
 
   add({ receivedSequence, receivedNs }: PacketBatch): Disorder | undefined {
     let found: Disorder | undefined;
-    receivedSequence.forEach((sequence, i) => {
-      const atNs = receivedNs[i] ?? 0;
+    const arrivals = Array.from(receivedSequence, (sequence, i) => ({
+      sequence,
+      atNs: receivedNs[i] ?? 0,
+    }));
+    // several receivers are read one after the other
+    for (const { sequence, atNs } of arrivals.sort((a, b) => a.atNs - b.atNs)) {
       if (sequence > this.#highest) this.#highest = sequence;
       else found = { count: (found?.count ?? 0) + 1, from: found?.from ?? atNs, to: atNs };
-    });
+    }
     return found;
   }
 }

@@ -1,6 +1,6 @@
 import type { NetlinkRequest } from '../../host/netlink.ts';
 import { packetsIn } from '../../host/qdisc.ts';
-import { compose } from '../../want/compose.ts';
+import { compose, isEveryFrame } from '../../want/compose.ts';
 import { directionKey, neutralState, type DirectionState } from '../../want/direction-state.ts';
 import type { WireDevices } from '../rules/nft-text.ts';
 import { RoomDirection } from '../queue/direction.ts';
@@ -109,7 +109,11 @@ export class RoomApplier {
           .join('; '),
       }));
     const cut = [...this.#states.values()]
-      .filter((state) => state.cut.length > 0)
+      .filter(
+        (state) =>
+          state.cut.length > 0 ||
+          state.drops.some((rule) => rule.ratio === 1 && isEveryFrame(rule)),
+      )
       .map(({ link, direction }) => ({ link, direction }));
     const { id, atNs: scheduledNs } = edge;
     return [

@@ -5,6 +5,8 @@ import { RunEvents } from '../fault/run-events.ts';
 import { witnessSeeds } from './witness-seeds.ts';
 
 const RESOLUTION_NS = 1e6;
+/** A link, an address, the route of an address, a next-hop object: IPv4 routes go with them, unannounced. */
+const SILENT_CAUSE = /^(Deleted )?\d+: |^Deleted (id \d|.* proto kernel)/;
 const MARK = '192.0.2.0/24';
 const sh = (id, atS, line) => ({ id, at: `${atS}s`, act: { as: 'r1', argv: ['sh', '-c', line] } });
 const LOOKS_S = [4, 12, 19, 26, 33, 38, 43, 46];
@@ -25,6 +27,8 @@ const scenario = {
     { id: 'off', at: '50s', for: '3s', 'node-stop': { node: 'r2' } },
     sh('rule', 75, 'ip rule add from 10.5.0.0/16 table 7'),
     sh('no-rule', 77, 'ip rule del from 10.5.0.0/16 table 7'),
+    { id: 'denied', at: '79s', for: '1s', route: { node: 'r1', 'black-hole': '10.0.0.0/24' } },
+    { id: 'all-lost', at: '81s', for: '1500ms', impair: { link: 'one', loss: '100%' } },
   ],
   recovery: '2s',
 }; // prettier-ignore
@@ -85,7 +89,7 @@ for (const seed of witnessSeeds) {
       }
     });
 
-    it('invents none: what was not announced came with news of a link or an address', () => {
+    it('invents none: what was not announced came with news of what it stood on', () => {
       const silent = changes
         .filter(({ t }) => t > 0 && t < 75e9)
         .filter(
@@ -93,9 +97,9 @@ for (const seed of witnessSeeds) {
             !heard.some((each) => isNear(each, change) && each.route?.[0] === change.route[0]),
         );
       for (const change of silent) {
-        const isNews = (each) => isNear(each, change) && /^(Deleted )?\d+: /.test(each.line);
+        const isNews = (each) => isNear(each, change) && SILENT_CAUSE.test(each.line);
         const around = heard.filter(({ t }) => Math.abs(t - change.t) < 50e6);
-assert.ok(around.some(isNews), JSON.stringify([change, ...around], null, 1));
+        assert.ok(around.some(isNews), JSON.stringify([change, ...around], null, 1));
       }
       const gone = silent.filter(({ route }) => route[1] === null).map(({ route }) => route[0]);
       for (const prefix of ['10.7.0.0/16', '10.9.0.0/16']) assert.ok(gone.includes(prefix), prefix);
@@ -111,6 +115,11 @@ assert.ok(around.some(isNews), JSON.stringify([change, ...around], null, 1));
         const shown = output.split('\n').map(routeOf).filter(Boolean).reverse();
         assert.deepEqual(new Map([...tableAt(to)].filter(([, hops]) => hops)), new Map(shown));
       }
+    });
+
+    it('sees the black holes of a rule and of total loss', () => {
+      const holes = [79.5, 80.5, 81.5].map((atS) => run.signalAt('fib.black-holes', atS));
+      assert.deepEqual(holes, [1, 0, 2]);
     });
 
     it('follows a router through a reboot, and knows nothing while a rule may lead elsewhere', () => {

@@ -49,9 +49,28 @@ describe('convergence', () => {
   it('does not take the end of a fault for a convergence', () => {
     const { flow, tables } = judged({ signals: {
       'users.answered': [[-1, true], [10, false], [30, true]], 'users.way': [[-1, 'core']],
-      'fib.black-holes': [[-1, 0], [10, 1], [30, 0]],
+      'fib.unreachable': [[-1, 0], [10, 1], [30, 0]],
     } });
     assert.deepEqual([flow.outcome, flow.firstMs, flow.fullMs, tables.outcome], ['unsettled', null, null, 'unsettled']);
+  });
+
+  it('does not take tables for healed that lack what they had before the fault', () => {
+    assert.deepEqual(judged({ signals: { 'fib.complete': [[-1, true], [10, false]] } }).figures.slice(2), [3.75, null]);
+  });
+
+  it('leaves the end of an outage with the fault', () => {
+    const { convergence } = judged({ signals: {
+      'users.delay-max': [[-1, 0.25 * S]], 'users.answered': [[-1, true], [10, false], [30, true]],
+    } });
+    assert.deepEqual(convergence.events.map(({ flows }) => flows[0].loss.totalMs), [20_000, 0]);
+  });
+
+  it('takes no route to nowhere for a first route', () => {
+    assert.equal(judged({ more: [route(11, 'r2', '0.0.0.0/0', 'throw')] }).tables.firstMs, 3750);
+  });
+
+  it('sees no disorder in packets that several receivers got in order', () => {
+    assert.equal(new PacketOrder().add({ receivedSequence: [2, 3, 0, 1], receivedNs: [12, 13, 10, 11] }), undefined);
   });
 
   it('does not say 0 s of a flow that has not come back yet', () => {

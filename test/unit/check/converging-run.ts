@@ -25,7 +25,8 @@ export function convergingRun({ signals = {}, more = [], ...rest } = {}) {
   const all = {
     'users.answered': [[-1, true], [10, false], [14, true]],
     'users.way': [[-1, 'core'], [14, 'spare'], [32, 'core']],
-    'fib.black-holes': [[-1, 0], [10, 1], [13.75, 0]],
+    'fib.black-holes': [[-1, 0]],
+    'fib.unreachable': [[-1, 0], [10, 1], [13.75, 0]],
     'fib.loops': [[-1, 0]],
     'fib.changes': [[-1, 0]],
     ...signals,

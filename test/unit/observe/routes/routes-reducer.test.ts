@@ -36,7 +36,7 @@ function routed(params = { prefixes: [TO], nodes: ['client-a', 'r2'] }) {
   }
   const whole = () => ['complete', 'black-holes', 'loops'].map((name) => board.get(`fib.${name}`));
   const at = (node) => ['via', 'fate'].map((name) => board.get(`fib.${name}["${node}","${TO}"]`));
-  return { reducer, link, table, whole, at };
+  return { board, reducer, link, table, whole, at };
 }
 
 describe('RoutesReducer', () => {
@@ -83,6 +83,7 @@ describe('RoutesReducer', () => {
     'a routing rule': ({ table }) => table('fw-b', {}, 'policy-routed'),
     'a table that cannot be read': ({ table }) => table('fw-b', {}, 'unreadable'),
     'a label': ({ table }) => table('fw-b', { [`${TO}/32`]: { action: 'other', hops: [] } }),
+    'a gateway on another LAN': ({ table }) => table('fw-b', { [`${TO}/32`]: by([2, '10.0.2.1']) }),
     'a VRF': ({ link }) => link('fw-b:eth1', { bridge: 'red' }),
   })) {
     it(`knows nothing behind ${what}`, () => {
@@ -100,6 +101,35 @@ describe('RoutesReducer', () => {
     assert.deepEqual(whole(), [false, 1, 0]);
     table('fw-b', { [`${TO}/32`]: null });
     assert.deepEqual(whole(), [false, 0, 0]);
+  });
+
+  for (const prefixes of [['10.0.2.0/24'], undefined]) {
+    it(`sees a more specific route within a prefix that is ${prefixes ? 'named' : 'found'}`, () => {
+      const { table, whole } = routed({ prefixes, nodes: ['client-a'] });
+      table('r2', { '10.0.2.0/25': { action: 'discard', hops: [] } });
+      table('r1', { '10.0.2.0/24': by([2, null]) });
+      table('r2', { '10.0.2.0/24': by([2, '10.0.2.1']) });
+      table('fw-b', { '10.0.2.0/24': by([2, '10.0.1.2']) });
+      assert.deepEqual(whole(), [false, 1, 0]);
+      table('r2', { '10.0.2.0/25': null, '10.0.2.77/32': by([1, '10.0.1.1']) });
+      assert.equal(whole()[2], prefixes ? 1 : 2);
+      table('r2', { '10.0.2.77/32': null });
+      assert.deepEqual(whole().slice(1), [0, 0]);
+    });
+  }
+
+  it('puts a rule that discards before the longest match', () => {
+    const { table, at } = routed();
+    table('r2', { '10.0.0.0/8': { action: 'deny', hops: [] } });
+    assert.deepEqual(at('r2'), ['none', 'black-hole']);
+  });
+
+  it('counts nodes without a route as cut off, unless they are unplugged', () => {
+    const { board, table, link } = routed();
+    table('r2', { [`${TO}/32`]: null });
+    assert.equal(board.get('fib.unreachable'), 2);
+    for (const port of [1, 2, 3]) link(`r2:eth${port}`, { carrier: false });
+    assert.equal(board.get('fib.unreachable'), 1);
   });
 
   it('is not complete for a prefix of a family that nobody has', () => {
