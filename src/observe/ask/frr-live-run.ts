@@ -41,12 +41,17 @@ export function listenToFrr<Row extends NeighborRow>(
 ): Watch {
   const listener = { protocol: dialect.protocol, pollNs, reducer, context, isWarned: false };
   for (const node of nodes) clientOf(context).listen(node, dialect.daemon, listener);
+  if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
+    context.limitResolution(BIRD_RESOLUTION_NS);
+  }
   return followFrr(nodes, context);
 }
 
 const DIALECTS: readonly FrrDialect[] = [zebra, ospfd, ospf6d, isisd, bgpd, bfdd];
 /** one daemon for all protocols */
 const BIRD = 'bird';
+/** Its messages are dated on arrival, when it and the engine have both had the processor. */
+const BIRD_RESOLUTION_NS = 20e6;
 /** Tables of different daemons arrive out of order. They wait this long, and are handed on in the order of their stamps. */
 const REORDER_NS = 2 * ROUTING_RESOLUTION_NS;
 /** The timeline waits no longer for a daemon that stands still. */

@@ -6,13 +6,13 @@ import { witnessSeeds } from './witness-seeds.ts';
 const UP = ['full', 'established', 'up'];
 /** A signal, the lines of BIRD's own log that witness it, and its resolution in ms. */
 const WITNESSED = [
-  ['four.state["b1","b2"]', 'four: Neighbor 10.255.0.2 .* to (\\S+)', 10],
-  ['four.state["b1","f3"]', 'four: Neighbor 10.255.0.3 .* to (\\S+)', 10],
-  ['six.state["b1","b2"]', 'six: Neighbor 10.255.0.2 .* to (\\S+)', 10],
-  ['edge.state["b1","b2"]', 'b2: State changed to (\\S+)', 10],
-  ['edge.state["b1","f3"]', 'f3: State changed to (\\S+)', 10],
-  ['fast.state["b1","b2"]', 'bfd1: Session to fd00:12::2 .*?(\\S+)', 1010],
-  ['fast.state["b1","f3"]', 'bfd1: Session to 10.0.13.3 .*?(\\S+)', 1010],
+  ['four.state["b1","b2"]', 'four: Neighbor 10.255.0.2 .* to (\\S+)', 20],
+  ['four.state["b1","f3"]', 'four: Neighbor 10.255.0.3 .* to (\\S+)', 20],
+  ['six.state["b1","b2"]', 'six: Neighbor 10.255.0.2 .* to (\\S+)', 20],
+  ['edge.state["b1","b2"]', 'b2: State changed to (\\S+)', 20],
+  ['edge.state["b1","f3"]', 'f3: State changed to (\\S+)', 20],
+  ['fast.state["b1","b2"]', 'bfd1: Session to fd00:12::2 .*?(\\S+)', 1020],
+  ['fast.state["b1","f3"]', 'bfd1: Session to 10.0.13.3 .*?(\\S+)', 1020],
 ];
 
 for (const seed of witnessSeeds) {
@@ -106,7 +106,7 @@ for (const seed of witnessSeeds) {
             node === 'b1' && protocol === 'ospf' && stage === 'computed' && since > 1e9,
         )
         .map(({ since }, i) => ({ value: witnessed[i]?.value, ms: since / 1e6 }));
-      assertWitnessed(observed, witnessed, { what: 'SPF', untilMs: 33_000, resolutionMs: 15 });
+      assertWitnessed(observed, witnessed, { what: 'SPF', untilMs: 33_000, resolutionMs: 20 });
     });
 
     it('logs steps and timers', () => {
