@@ -112,5 +112,8 @@ function withGuards(
     id,
     ...(guard && { guard: { name: guard.name ?? id } }),
   }));
-  return new Map([...watched, ...guardSignals(guarded).map((spec) => [spec.path, spec] as const)]);
+  return new Map<string, KnownSignal>([
+    ...watched,
+    ...guardSignals(guarded).map((spec) => [spec.path, spec] as const),
+  ]);
 }
