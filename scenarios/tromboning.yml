@@ -1,0 +1,84 @@
+name: tromboning
+about: >
+  Client and server stand at one site, and the gateway between them moves to the stateful firewall of the other site.
+  How much longer is the way, and what do the firewalls drop?
+tags: [firewall]
+
+lab:
+  file: ../labs/stretched-firewalls/stretched-firewalls.clab.yml
+  env: { ROUTING: $routing, SYNC: $sync, LIBERAL: $liberal }
+
+params:
+  routing:
+    default: symmetric
+    choices: [symmetric, asymmetric]
+    about: 'whether answers follow the gateway, or stay with the firewall of site a'
+  sync:
+    default: conntrackd
+    choices: [conntrackd, no-sync]
+    about: 'whether the firewalls tell each other of their connections'
+  liberal: { default: 0, min: 0, max: 1, about: '1: the firewalls do not check TCP windows' }
+  front:
+    {
+      default: 5ms,
+      min: 1ms,
+      max: 100ms,
+      about: 'one-way delay between the sites, for clients and conntrackd',
+    }
+  back: { default: 6ms, min: 1ms, max: 100ms, about: 'the same in the VLAN of the server' }
+
+observe:
+  gateway: { arp: { address: 10.0.10.1, nodes: [client] } }
+  state: { conntrack: { pair: [fw-a, fw-b] } }
+probes:
+  flow: { path: { from: client, to: server, rate: 5/s } }
+  ping: { icmp: { from: client, to: server, rate: 5/s } }
+  session: { tcp: { from: client, to: server, session: true, rate: 2/s, timeout: 3s } }
+  web: { tcp: { from: client, to: server, rate: 2/s, timeout: 3s } }
+
+ready:
+  { hold: 1s, that: ['gateway.owner["client"] == fw-a', ping.ok, web.ok, session.session == open] }
+
+timeline:
+  - id: distance
+    at: 0s
+    for: 20s
+    faults:
+      - impair: { link: dci-front, delay: $front }
+      - impair: { link: dci-back, delay: $back }
+  # as for maintenance: fw-a hands the gateway over, and goes on forwarding
+  - { id: moved, at: 4s, for: 14s, kill: { node: fw-a, service: keepalived, signal: TERM } }
+
+recovery: { until: ready, at-most: 30s }
+
+measure:
+  hops-before: { max: flow.hops, during: &before distance.start .. moved.start }
+  hops-after: { max: flow.hops, during: &after moved.start + 3s .. moved.end - 3s }
+  rtt-before: { p50: ping.rtt, during: *before }
+  rtt-after: { p50: ping.rtt, during: *after }
+  request-before: { p50: web.latency, during: *before }
+  request-after: { p50: web.latency, during: *after }
+  failing: { p50: web.loss, during: *after }
+  drops-before: { max: &drops 'state.invalid["fw-a"] + state.invalid["fw-b"]', during: *before }
+  drops-after: { max: *drops, during: moved }
+  hanging: { time: not session.answered, during: moved }
+  survived: { max: state.survived, during: moved }
+
+answer:
+  - when: failing > 50%
+    say: After the move {failing} of new connections failed, and the firewalls dropped {drops-after} packets
+  - when: hanging > 5s
+    say: After the move an open session hung for {hanging}, a new request took {request-after}, and the firewalls dropped {drops-after} packets
+  - The way grew from {hops-before} to {hops-after} links and the round trip to {rtt-after}; a request took {request-after}, and the firewalls dropped {drops-after} packets
+
+expect:
+  - name: the client follows the gateway
+    eventually: gateway.owner["client"] == fw-b
+    of: moved.start
+    within: 2s
+  - name: the session goes on
+    always: session.answered
+    during: *after
+  - name: new connections are answered
+    always: web.answered
+    during: *after
