@@ -13,17 +13,13 @@ observe:
 probes:
   # new connections, which are good only while the users' own site answers
   at-a:
-    {
-      tcp:
-        &ask {
-          from: users-a,
-          to: 192.0.2.2,
-          port: 7000,
-          send: "who\n",
-          expect: server-a,
-          rate: 10/s,
-        },
-    }
+    tcp: &ask
+      from: users-a
+      to: 192.0.2.2
+      port: 7000
+      send: "who\n"
+      expect: server-a
+      rate: 10/s
   at-b: { tcp: { <<: *ask, from: users-b, expect: server-b } }
   anywhere: { icmp: { from: users-a, to: 192.0.2.2, rate: 50/s } }
   session-a: { tcp: &session { <<: *ask, expect: server, session: true, rate: 2/s } }

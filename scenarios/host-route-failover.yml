@@ -14,7 +14,10 @@ params:
     choices: [plain, tuned]
     about: 'plain: VRRP adverts every second, BGP hold time 9 s; tuned: adverts and BFD every 300 ms, more gratuitous ARP'
   offset:
-    { default: 0s, min: 0s, max: 3s, about: 'shifts the last fault against adverts and keepalives' }
+    default: 0s
+    min: 0s
+    max: 3s
+    about: 'shifts the last fault against adverts and keepalives'
 
 observe:
   vip: { vrrp: { group: 51 } }
@@ -25,24 +28,20 @@ probes:
   stretched: { icmp: { from: users-a, to: 10.0.0.100, rate: 50/s } }
   routed: { icmp: { from: users-a, to: 192.0.2.1, rate: 50/s } }
   stretched-session:
-    tcp:
-      &session {
-        from: users-a,
-        to: 10.0.0.100,
-        port: 7000,
-        send: "who\n",
-        expect: server,
-        session: true,
-        rate: 1/s,
-      }
+    tcp: &session
+      from: users-a
+      to: 10.0.0.100
+      port: 7000
+      send: "who\n"
+      expect: server
+      session: true
+      rate: 1/s
   routed-session: { tcp: { <<: *session, to: 192.0.2.1 } }
 
 ready:
-  {
-    within: 60s,
-    hold: 2s,
-    that: [vip.master == server-a, peers.established, stretched.ok, routed.ok, routed-session.ok],
-  }
+  within: 60s
+  hold: 2s
+  that: [vip.master == server-a, peers.established, stretched.ok, routed.ok, routed-session.ok]
 
 timeline:
   - id: planned

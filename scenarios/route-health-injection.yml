@@ -8,12 +8,10 @@ lab: ../labs/route-health/route-health.clab.yml
 
 params:
   loss:
-    {
-      default: 10%,
-      min: 1%,
-      max: 50%,
-      about: 'of each frame, both ways, between load balancer and server',
-    }
+    default: 10%
+    min: 1%
+    max: 50%
+    about: 'of each frame, both ways, between load balancer and server'
   lasting: { default: 60s, min: 10s, max: 1h, about: 'of the loss at one site, and again at both' }
 
 observe:
