@@ -14,5 +14,5 @@ export function stpChain(log: ChainLog): readonly ChainEvent[] {
 function rootText(root: string): string {
   if (root === 'none') return 'no bridge named a root';
   if (root === 'several') return 'the bridges named different roots';
-  return `the bridges named ${root === 'other' ? 'a bridge outside the lab' : root} as their root`;
+  return `the bridges named ${root === 'other' ? 'an unobserved bridge' : root} as their root`;
 }

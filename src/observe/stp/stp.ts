@@ -62,7 +62,7 @@ export const stp: ObserverKind<StpParams> = {
         ...state,
         path: `${id}.root`,
         states: rootStates,
-        about: "the root, if it is one; 'other': no bridge of the lab",
+        about: "the root, if it is one; 'other': no observed bridge",
       },
       { ...number, path: `${id}.forwarding`, unit: 'ports', about: 'ports that forward' },
       { ...number, path: `${id}.changing`, unit: 'ports', about: 'ports that listen or learn' },

@@ -121,7 +121,7 @@ describe('StpReducer', () => {
     assert.equal(board.get('tree.root'), 'none');
   });
 
-  it("calls a root that is no bridge of the lab 'other'", () => {
+  it("calls a root that is no observed bridge 'other'", () => {
     const { board, see } = start();
     see([toHost(1, { root: ROGUE, bridge: A, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'other');
