@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { scratch } from '../../scratch.ts';
 import { assertNear, FrrRun, RESOLUTION } from './frr/frr-run.ts';
+import { assertOnWire } from './frr/wire-witness.ts';
 import { witnessSeeds } from './witness-seeds.ts';
 
 const UP = { ospf: 'full', ospf6: 'full', isis: 'up', bgp: 'established', bfd: 'up' };
@@ -44,20 +45,36 @@ function sent(frames, node) {
 /** The wall clock at ready, without an observer: the black hole of 2 s to 12 s ends OSPFv3 4 s after the last hello. */
 function wallClockAtReady(run, frames) {
   const hello = frames.findLast(
-    ({ protocol, end, isInbound, at }) =>
-      protocol === 'ospf6' && end === 'r1:eth1' && isInbound && at < 10,
+    ({ protocol, end, isInbound, listsNeighbor, at }) =>
+      protocol === 'ospf6' && end === 'r1:eth1' && isInbound && listsNeighbor && at < 10,
   );
   return logged(run, 'r1', 'ospf6').find(({ isUp }) => !isUp).at - (hello.at + 4);
 }
 
-describe('observers of FRR 8.4 and 10.3, against log files and decoded frames', function () {
+/** Between two readings, bgpd's own counters grew by the number of observed edges. */
+function assertCounted(observed, run, node) {
+  const [first, last] = ['first', 'last'].map((which) => {
+    const { output, from, to } = run.events.find(
+      ({ type, step }) => type === 'act' && step === `${which}-${node}`,
+    );
+    const [, established, dropped] = /established (\d+); dropped (\d+)/.exec(output);
+    return { count: Number(established) + Number(dropped), from: from / 1e9, to: to / 1e9 };
+  });
+  const counted = last.count - first.count;
+  const [least, most] = [last.from, last.to].map(
+    (until) => observed.filter(({ at }) => at < until).length,
+  );
+  assert.ok(least <= counted && counted <= most, `bgpd of ${node} counted ${counted}, not ${most}`);
+}
+
+describe('observers of FRR 8.4 and 10.3, against log files, counters and decoded frames', function () {
   this.timeout(600_000);
   const { path } = scratch();
 
   for (const seed of witnessSeeds) {
     it(`miss no change of a flapping link, invent none, and date each (seed ${seed})`, () => {
       const run = new FrrRun('flapping.yml', seed, path());
-      const frames = run.frames();
+      const frames = run.frames('ospf || isis.hello || tcp.port == 179 || bfd');
       const readyAt = wallClockAtReady(run, frames);
       // sessions end when the lab is taken down, less than a millisecond after that
       const endAt = run.events.find(({ type }) => type === 'settled').at - RESOLUTION;
@@ -87,6 +104,10 @@ describe('observers of FRR 8.4 and 10.3, against log files and decoded frames', 
             assert.equal(told.length, witnessed.length, what);
             told.forEach(({ at }, i) => assertNear(at, witnessed[i].at, RESOLUTION, what));
           }
+          if (protocol !== 'bfd') {
+            assertOnWire(observed, frames, { protocol, end: `${node}:eth1`, isInRun });
+          }
+          if (protocol === 'bgp') assertCounted(observed, run, node);
           if (protocol.startsWith('ospf')) continue;
           const flaps = run.valueAt(`${protocol}.flaps["${node}","${peer}"]`, endAt);
           assert.equal(flaps, witnessed.length / 2, what);

@@ -9,6 +9,12 @@ observe:
   bfd: { bfd: { poll: 60s } }
 ready: { within: 60s, hold: 2s, that: [ospf.full, ospf6.full, isis.up, bgp.sessions == 1, bfd.up] }
 timeline:
+  - id: first-r1
+    at: 1s
+    act: { as: r1, argv: [sh, -c, "vtysh -c 'show bgp neighbors eth1' | grep Connections"] }
+  - id: first-r2
+    at: 1s
+    act: { as: r2, argv: [sh, -c, "vtysh -c 'show bgp neighbors eth1' | grep Connections"] }
   - { id: long, at: 2s, for: 10s, black-hole: { link: r1~r2 } }
   - id: flaps
     after: long + 5s
@@ -16,4 +22,10 @@ timeline:
     flap: { on: 'uniform(500ms, 10s)', off: 'uniform(1s, 5s)' }
     black-hole: { link: r1~r2 }
   - { id: reset, after: flaps + 10s, for: 1s, bgp-reset: { node: r1 } }
+  - id: last-r1
+    after: reset + 2s
+    act: { as: r1, argv: [sh, -c, "vtysh -c 'show bgp neighbors eth1' | grep Connections"] }
+  - id: last-r2
+    after: reset + 2s
+    act: { as: r2, argv: [sh, -c, "vtysh -c 'show bgp neighbors eth1' | grep Connections"] }
 recovery: { until: ready, at-most: 60s }

@@ -9,6 +9,8 @@ const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 /** The resolution that the observers declare, in seconds. */
 export const RESOLUTION = 0.01;
 
+const FIN_OR_RST = 0x05;
+
 function chaos(...args) {
   const argv = [here('../../../../dist/cli/main.js'), ...args, '--quiet'];
   const { status, stdout, stderr } = spawnSync(process.execPath, argv, { encoding: 'utf8' });
@@ -56,16 +58,24 @@ export class FrrRun {
     );
   }
 
-  /** The frames that keep neighbours alive, as tshark decodes them. */
-  frames() {
+  /** The frames that pass a display filter, as tshark decodes them: by default those that keep neighbours alive. */
+  frames(wanted = 'ospf.msg == 1 || isis.hello || bgp || bfd') {
     chaos('pcap', this.#out);
-    const filter = '(ospf.msg == 1 || isis.hello || bgp || bfd) && !icmp && !icmpv6';
+    const filter = `(${wanted}) && !icmp && !icmpv6`;
     const fields = [
       'frame.time_epoch',
       'frame.interface_name',
       'frame.packet_flags_direction',
       'frame.protocols',
       'ospf.version',
+      'ospf.msg',
+      'ospf.dbd',
+      'ospf.hello.active_neighbor',
+      'isis.hello.adjacency_state',
+      'bgp.type',
+      'tcp.stream',
+      'tcp.nxtseq',
+      'tcp.flags',
       'bfd.sta',
     ];
     const argv = ['-r', join(this.#out, 'frames.pcapng'), '-Y', filter, '-T', 'fields'];
@@ -79,13 +89,22 @@ export class FrrRun {
       .trim()
       .split('\n');
     return lines.map((line) => {
-      const [at, end, direction, layers, ospfVersion, bfdState] = line.split('\t');
+      const values = line.split('\t');
+      const field = (name) => values[fields.indexOf(name)] ?? '';
+      const layer = /ospf|isis|bfd/.exec(field('frame.protocols'))?.[0] ?? 'bgp';
       return {
-        at: Number(at),
-        end,
-        isInbound: Number(direction) === 1,
-        protocol: ospfVersion === '3' ? 'ospf6' : /ospf|isis|bgp|bfd/.exec(layers)[0],
-        isBfdUp: Number(bfdState) === 3,
+        at: Number(field('frame.time_epoch')),
+        end: field('frame.interface_name'),
+        isInbound: Number(field('frame.packet_flags_direction')) === 1,
+        protocol: field('ospf.version') === '3' ? 'ospf6' : layer,
+        types: (field('ospf.msg') || field('bgp.type')).split(',').filter(Boolean).map(Number),
+        descriptionFlags: Number(field('ospf.dbd')),
+        listsNeighbor: field('ospf.hello.active_neighbor') !== '',
+        threeWay: Number(field('isis.hello.adjacency_state')),
+        stream: field('tcp.stream'),
+        nextSequence: field('tcp.nxtseq'),
+        closes: (Number(field('tcp.flags')) & FIN_OR_RST) !== 0,
+        isBfdUp: Number(field('bfd.sta')) === 3,
       };
     });
   }
