@@ -50,8 +50,11 @@ export function assertWitnessed(
     assert.ok(isWitnessed, `${what}: ${value} at ${ms} ms is invented: ${both}`);
   }
   for (const [i, { value, ms }] of theirs.entries()) {
-    if ((theirs[i + 1]?.ms ?? Infinity) - ms < 2 * resolutionMs) continue;
+    if ((theirs[i + 1]?.ms ?? Infinity) - ms < resolutionMs) continue;
     const seen = observed.findLast((step) => step.ms <= ms + resolutionMs);
-    assert.equal(seen?.value, value, `${what}: ${value} at ${ms} ms is missed: ${both}`);
+    const wasSeen =
+      seen?.value === value ||
+      ours.some((step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs);
+    assert.ok(wasSeen, `${what}: ${value} at ${ms} ms is missed: ${both}`);
   }
 }
