@@ -1,3 +1,4 @@
+import { hostOf } from '../ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../lab/topology.ts';
 import { joinedPairs, segments } from './lab-view.ts';
 import type { AddressSeen } from './seen.ts';
@@ -36,13 +37,13 @@ export class Peers {
   /** An IP address, with or without its prefix length, or a MAC address. */
   onAddress({ node, address, present }: Pick<AddressSeen, 'node' | 'address' | 'present'>): void {
     if (!present) return;
-    const host = address.replace(/\/.*/, '');
+    const host = hostOf(address);
     this.#owners.set(host, (this.#owners.get(host) ?? new Set()).add(node));
   }
 
   /** The other nodes on the segment of an interface of the lab file. */
   beyond(from: string, name: string): readonly string[] {
-    const ends = this.#segmentOf.get(`${from}:${name}`) ?? [];
+    const ends = this.#segmentOf.get(endpointName({ node: from, interface: name })) ?? [];
     return ends.map(({ node }) => node).filter((node) => node !== from);
   }
 

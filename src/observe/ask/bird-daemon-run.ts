@@ -11,8 +11,8 @@ import {
   type BirdInstance,
 } from './bird-dialect.ts';
 import { BirdProtocol } from './bird-protocol-run.ts';
-import { Disconnected, type FrrDaemonContext } from './frr-daemon-run.ts';
-import { MS } from './frr-dialect.ts';
+import { Disconnected, type DaemonContext } from './frr-daemon-run.ts';
+import { MS } from './dialect.ts';
 import { PATIENCE_POLLS } from './polling-run.ts';
 
 const DIALECTS: readonly BirdDialect[] = [birdBfd, birdOspf(2), birdOspf(3), birdBgp];
@@ -33,7 +33,7 @@ interface Connection {
 /** Follows the BIRD of one node through its restarts. Its messages bear no time, so they are dated on arrival. */
 export class BirdDaemon {
   readonly #node: StartedNode;
-  readonly #context: FrrDaemonContext;
+  readonly #context: DaemonContext;
   readonly #protocols: readonly BirdProtocol[];
   #connection: Connection | undefined;
   #conversation: Promise<void> | undefined;
@@ -41,7 +41,7 @@ export class BirdDaemon {
   #isDue = false;
   #alarm: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
 
-  constructor(node: StartedNode, context: FrrDaemonContext) {
+  constructor(node: StartedNode, context: DaemonContext) {
     this.#node = node;
     this.#context = context;
     this.#protocols = DIALECTS.map((dialect) => new BirdProtocol(node.name, dialect, context));

@@ -1,6 +1,6 @@
 import type { RoutingProtocol } from '../../record/routing-events.ts';
 import type { TickRule } from './bird-tick.ts';
-import type { NeighborRow, StepRule, TableDialect, TimerRule } from './frr-dialect.ts';
+import type { NeighborRow, StepRule, TableDialect, TimerRule } from './dialect.ts';
 
 export const PROTOCOLS = 'show protocols all';
 

@@ -1,10 +1,10 @@
 import type { RoutingStep } from '../../record/routing-events.ts';
 import type { BirdDialect, BirdInstance } from './bird-dialect.ts';
 import { TickFinder } from './bird-tick.ts';
-import type { FrrDaemonContext } from './frr-daemon-run.ts';
-import { MS, SECONDS, type NeighborRow } from './frr-dialect.ts';
-import { StepReader } from './frr-steps.ts';
-import { FrrTable } from './frr-table.ts';
+import type { DaemonContext } from './frr-daemon-run.ts';
+import { MS, SECONDS, type NeighborRow } from './dialect.ts';
+import { StepReader } from './step-reader.ts';
+import { NeighborHistory } from './neighbor-history.ts';
 import { TimerReader } from './timer-reader.ts';
 
 /** Gives a command for each instance of the protocol. Null: it was refused. */
@@ -13,26 +13,26 @@ type Ask = (command: string) => Promise<string | null>;
 /** The neighbours, steps and timers of one protocol of one BIRD. */
 export class BirdProtocol {
   readonly dialect: BirdDialect;
-  readonly table: FrrTable<NeighborRow>;
+  readonly table: NeighborHistory<NeighborRow>;
   readonly tick: TickFinder | undefined;
   /** when the first timer of its table runs out, unless a neighbour is heard before */
   deadlineNs: number = Infinity;
   readonly #source: Pick<RoutingStep, 'node' | 'protocol'>;
-  readonly #context: FrrDaemonContext;
+  readonly #context: DaemonContext;
   readonly #steps: StepReader;
   readonly #timers: TimerReader;
   #wantsSteps = false;
   #areTimersDue = false;
   #last = { answer: '', askedNs: 0 };
 
-  constructor(node: string, dialect: BirdDialect, context: FrrDaemonContext) {
+  constructor(node: string, dialect: BirdDialect, context: DaemonContext) {
     this.dialect = dialect;
     this.#source = { node, protocol: dialect.protocol };
     this.#context = context;
     this.tick = dialect.tick && new TickFinder(dialect.tick);
     this.#steps = new StepReader(dialect.steps);
     this.#timers = new TimerReader(dialect.timers);
-    this.table = new FrrTable(dialect.table, {
+    this.table = new NeighborHistory(dialect.table, {
       onTable: (table, sinceNs) => context.onTable(dialect.protocol, table, sinceNs),
       onDetected: (what, since) => {
         this.#emitStep({ stage: 'detected', what, since });

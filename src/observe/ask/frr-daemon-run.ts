@@ -6,15 +6,15 @@ import type { StartedNode } from '../../lab/lab.ts';
 import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../record/routing-events.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { Answer } from './daemon-session.ts';
-import { isKnownRelease, type FrrDialect, type NeighborRow } from './frr-dialect.ts';
+import { isKnownRelease, type FrrDialect, type NeighborRow } from './dialect.ts';
 import { decodeLogLine, openLiveLog } from './frr-log-run.ts';
-import { StepReader } from './frr-steps.ts';
-import { FrrTable } from './frr-table.ts';
+import { StepReader } from './step-reader.ts';
+import { NeighborHistory } from './neighbor-history.ts';
 import { FrrVty, vtyPath } from './frr-vty-run.ts';
 import { PATIENCE_POLLS } from './polling-run.ts';
 import { TimerReader } from './timer-reader.ts';
 
-export interface FrrDaemonContext {
+export interface DaemonContext {
   readonly stamps: StampConverter;
   /** false in a lab that outlives the run, where debugs would stay on */
   readonly mayDebug: boolean;
@@ -45,8 +45,8 @@ interface Connection {
 export class FrrDaemon {
   readonly #node: StartedNode;
   readonly #dialect: FrrDialect;
-  readonly #context: FrrDaemonContext;
-  readonly #table: FrrTable<NeighborRow> | undefined;
+  readonly #context: DaemonContext;
+  readonly #table: NeighborHistory<NeighborRow> | undefined;
   readonly #steps: StepReader;
   readonly #timers: TimerReader;
   #connection: Connection | undefined;
@@ -56,7 +56,7 @@ export class FrrDaemon {
   #isTableDue = false;
   #timersDue: 'no' | 'at-poll' | 'now' = 'no';
 
-  constructor(node: StartedNode, dialect: FrrDialect, context: FrrDaemonContext) {
+  constructor(node: StartedNode, dialect: FrrDialect, context: DaemonContext) {
     this.#node = node;
     this.#dialect = dialect;
     this.#context = context;
@@ -64,7 +64,7 @@ export class FrrDaemon {
     this.#timers = new TimerReader(dialect.timers);
     this.#table =
       dialect.table &&
-      new FrrTable(dialect.table, {
+      new NeighborHistory(dialect.table, {
         onTable: (table, sinceNs) => context.onTable(dialect.protocol, table, sinceNs),
         onDetected: (what, since) => {
           if (!this.#wantsSteps) return;
@@ -183,7 +183,7 @@ export class FrrDaemon {
 
   async #askTable(
     connection: Connection,
-    table: FrrTable<NeighborRow>,
+    table: NeighborHistory<NeighborRow>,
     command: string,
   ): Promise<void> {
     this.#isTableDue = false;

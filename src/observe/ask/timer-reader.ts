@@ -1,5 +1,5 @@
 import type { RoutingTimers } from '../../record/routing-events.ts';
-import type { TimerRule } from './frr-dialect.ts';
+import type { TimerRule } from './dialect.ts';
 
 type Timers = RoutingTimers['timers'];
 

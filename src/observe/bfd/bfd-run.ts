@@ -1,4 +1,4 @@
-import { listenToFrr } from '../ask/frr-live-run.ts';
+import { listenToRouters } from '../ask/routers-run.ts';
 import { routerNodes } from '../ask/router-nodes.ts';
 import type { StartWatch } from '../watch.ts';
 import { BfdReducer } from './bfd-reducer.ts';
@@ -11,7 +11,7 @@ export const startBfd: StartWatch<BfdParams> = (params, context) => {
   context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
   const nodes = routerNodes(params.nodes, topology);
   return {
-    ...listenToFrr({ nodes, dialect: bfdd, pollNs: params.poll, reducer }, context),
+    ...listenToRouters({ nodes, dialect: bfdd, pollNs: params.poll, reducer }, context),
     onReport(report) {
       if (report.type === 'address') reducer.onAddress(report);
     },

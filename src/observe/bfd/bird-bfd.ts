@@ -1,5 +1,5 @@
 import { instanceRows, isSameMoment, type BirdDialect } from '../ask/bird-dialect.ts';
-import { SECONDS, type Change } from '../ask/frr-dialect.ts';
+import { SECONDS, type Change } from '../ask/dialect.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState } from './bfd.ts';
 

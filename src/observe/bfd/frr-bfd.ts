@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { jsonTimer, MS, type Change, type FrrDialect } from '../ask/frr-dialect.ts';
+import { jsonTimer, MS, type Change, type FrrDialect } from '../ask/dialect.ts';
 import { jsonOf } from '../ask/json.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, Diagnostic } from './bfd.ts';

@@ -1,7 +1,7 @@
 import { familyOf } from '../../ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { birdSession } from '../ask/bird-control-run.ts';
-import { listenToFrr } from '../ask/frr-live-run.ts';
+import { listenToRouters } from '../ask/routers-run.ts';
 import { routerNodes, runsBird } from '../ask/router-nodes.ts';
 import { pollFrr } from '../ask/frr-vty-run.ts';
 import { startPolling } from '../ask/polling-run.ts';
@@ -17,7 +17,7 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const reducer = new BgpReducer(context.id, params, topology, context.set);
   context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
   const nodes = routerNodes(params.nodes, topology);
-  const sources = [listenToFrr({ nodes, dialect: bgpd, pollNs, reducer }, context)];
+  const sources = [listenToRouters({ nodes, dialect: bgpd, pollNs, reducer }, context)];
   if (prefix !== undefined) {
     const isBird = (node: string): boolean => runsBird(context.lab.node(node).topology);
     const polling = {

@@ -5,7 +5,7 @@ import {
   type BirdDialect,
   type BirdInstance,
 } from '../ask/bird-dialect.ts';
-import { SECONDS, textTimer, type Change } from '../ask/frr-dialect.ts';
+import { SECONDS, textTimer, type Change } from '../ask/dialect.ts';
 import type { BgpRoute, BgpSession } from './bgp-reducer.ts';
 import { SESSION_STATES, type SessionState } from './bgp.ts';
 

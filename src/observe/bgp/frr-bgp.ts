@@ -7,7 +7,7 @@ import {
   textTimer,
   type Change,
   type FrrDialect,
-} from '../ask/frr-dialect.ts';
+} from '../ask/dialect.ts';
 import { jsonOf } from '../ask/json.ts';
 import type { BgpRoute, BgpSession } from './bgp-reducer.ts';
 import { SESSION_STATES, type SessionState } from './bgp.ts';

@@ -5,7 +5,7 @@ import {
   type Change,
   type FrrDialect,
   type TimerRule,
-} from '../ask/frr-dialect.ts';
+} from '../ask/dialect.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
 

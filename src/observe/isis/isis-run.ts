@@ -1,4 +1,4 @@
-import { listenToFrr } from '../ask/frr-live-run.ts';
+import { listenToRouters } from '../ask/routers-run.ts';
 import { frrNodes } from '../ask/frr-nodes.ts';
 import type { StartWatch } from '../watch.ts';
 import { IsisReducer } from './isis-reducer.ts';
@@ -11,7 +11,7 @@ export const startIsis: StartWatch<IsisParams> = (params, context) => {
   context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
   const nodes = frrNodes(params.nodes, topology);
   return {
-    ...listenToFrr({ nodes, dialect: isisd, pollNs: params.poll, reducer }, context),
+    ...listenToRouters({ nodes, dialect: isisd, pollNs: params.poll, reducer }, context),
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
     },

@@ -1,6 +1,6 @@
 import { familyOf } from '../../ip-address.ts';
 import { instanceRows, type BirdDialect } from '../ask/bird-dialect.ts';
-import { SECONDS, textTimer, type Change } from '../ask/frr-dialect.ts';
+import { SECONDS, textTimer, type Change } from '../ask/dialect.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import { NEIGHBOR_STATES, type NeighborState } from './ospf.ts';
 

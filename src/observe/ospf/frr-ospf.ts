@@ -1,4 +1,4 @@
-import { jsonTimer, MS, SECONDS, type Change, type FrrDialect } from '../ask/frr-dialect.ts';
+import { jsonTimer, MS, SECONDS, type Change, type FrrDialect } from '../ask/dialect.ts';
 import {
   FRR_STATES,
   parseOspf6Neighbors,

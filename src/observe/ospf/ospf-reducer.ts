@@ -1,5 +1,6 @@
 import { groupBy } from '../../group-by.ts';
-import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
+import { hostOf } from '../../ip-prefix.ts';
+import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import type { Answer } from '../ask/daemon-session.ts';
 import { routerNodes } from '../ask/router-nodes.ts';
 import type { Frame, FrameBody, OspfDemands } from '../decode/frame.ts';
@@ -62,7 +63,7 @@ export class OspfReducer {
     for (const node of routerNodes(params.nodes, topology)) this.#tables.set(node, null);
     this.#endsOf = wireEnds(topology);
     for (const [index, ends] of segments(topology).entries()) {
-      for (const end of ends) this.#segmentOf.set(`${end.node}:${end.interface}`, index);
+      for (const end of ends) this.#segmentOf.set(endpointName(end), index);
     }
   }
 
@@ -73,7 +74,7 @@ export class OspfReducer {
 
   onAddress(seen: AddressSeen): void {
     if (!this.#tables.has(seen.node)) return;
-    const address = seen.address.replace(/\/.*/, '');
+    const address = hostOf(seen.address);
     this.#touch(seen.node);
     for (const place of this.#placesOf(seen.node, seen.interface)) {
       const key = `${place} ${address}`;
@@ -171,8 +172,8 @@ export class OspfReducer {
     return '';
   }
 
-  #said({ node, interface: name }: TopologyEndpoint, { area, demands = {} }: OspfBody): void {
-    const key = `${node}:${name}`;
+  #said(end: TopologyEndpoint, { area, demands = {} }: OspfBody): void {
+    const key = endpointName(end);
     this.#demands.set(key, { ...this.#demands.get(key), ...demands, area: areaText(area) });
   }
 
@@ -180,7 +181,7 @@ export class OspfReducer {
     if (!this.#tables.has(end.node)) return;
     if (this.#nodeOfRouter.get(router) !== end.node) this.#touch(end.node);
     this.#nodeOfRouter.set(router, end.node);
-    const name = `${end.node}:${end.interface}`;
+    const name = endpointName(end);
     const segment = this.#segmentOf.get(name);
     if (segment === undefined) return;
     const speakers = this.#speakers.get(segment) ?? new Map<string, TopologyEndpoint>();
@@ -197,7 +198,7 @@ export class OspfReducer {
     const sender = this.#nodeOfRouter.get(router);
     if (sender === undefined) return;
     if (!this.#pairsOf.get(end.node)?.some(([, to]) => to === sender)) return;
-    const key = `${end.node}:${end.interface} ${sender}`;
+    const key = `${endpointName(end)} ${sender}`;
     const beforeNs = this.#lastHello.get(key);
     this.#lastHello.set(key, tNs);
     if (beforeNs === undefined) return;

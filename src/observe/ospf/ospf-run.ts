@@ -1,4 +1,4 @@
-import { listenToFrr } from '../ask/frr-live-run.ts';
+import { listenToRouters } from '../ask/routers-run.ts';
 import { routerNodes } from '../ask/router-nodes.ts';
 import type { StartWatch } from '../watch.ts';
 import { ospf6d, ospfd } from './frr-ospf.ts';
@@ -11,7 +11,7 @@ export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const nodes = routerNodes(params.nodes, topology);
   const dialect = params.version === 2 ? ospfd : ospf6d;
   return Promise.resolve({
-    ...listenToFrr({ nodes, dialect, pollNs: params.poll, reducer }, context),
+    ...listenToRouters({ nodes, dialect, pollNs: params.poll, reducer }, context),
     onReport(report) {
       if (report.type === 'address') reducer.onAddress(report);
       else if (report.type === 'link') reducer.onLink(report);

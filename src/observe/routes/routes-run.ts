@@ -1,4 +1,4 @@
-import { followFrr } from '../ask/frr-live-run.ts';
+import { followRouters } from '../ask/routers-run.ts';
 import { routerNodes } from '../ask/router-nodes.ts';
 import type { StartWatch } from '../watch.ts';
 import { RoutesReducer } from './routes-reducer.ts';
@@ -9,7 +9,7 @@ export const startRoutes: StartWatch<RoutesParams> = (params, context) => {
   context.room.watchRoutes();
   return {
     // for the phases of a convergence
-    ...followFrr(routerNodes(undefined, context.lab.topology), context),
+    ...followRouters(routerNodes(undefined, context.lab.topology), context),
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
       else if (report.type === 'address') reducer.onAddress(report);

@@ -12,14 +12,14 @@ import { DEFAULT_POLL_NS } from '../parameters.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 import { BirdDaemon } from './bird-daemon-run.ts';
 import type { Answer } from './daemon-session.ts';
-import { FrrDaemon, type FrrDaemonContext } from './frr-daemon-run.ts';
-import type { FrrDialect, NeighborRow } from './frr-dialect.ts';
+import { FrrDaemon, type DaemonContext } from './frr-daemon-run.ts';
+import type { FrrDialect, NeighborRow } from './dialect.ts';
 import { vtyDirectory } from './frr-vty-run.ts';
 import { zebra } from './frr-zebra.ts';
 import type { AnswerReducer } from './polling-run.ts';
 import { runsBird } from './router-nodes.ts';
 
-export interface FrrListening<Row extends NeighborRow> {
+export interface RouterListening<Row extends NeighborRow> {
   readonly nodes: readonly string[];
   readonly dialect: FrrDialect<Row>;
   readonly pollNs: number;
@@ -28,15 +28,15 @@ export interface FrrListening<Row extends NeighborRow> {
 }
 
 /** Has the events `routing-step` and `routing-timers` of these nodes emitted, once however many observers ask. */
-export function followFrr(nodes: readonly string[], context: WatchContext): Watch {
+export function followRouters(nodes: readonly string[], context: WatchContext): Watch {
   const client = clientOf(context);
   for (const node of nodes) client.follow(node);
   return { stop: () => Promise.resolve(client.stop()) };
 }
 
 /** Follows these nodes, and feeds a reducer with the neighbour table of one of their daemons; of BIRD, that of the same protocol. */
-export function listenToFrr<Row extends NeighborRow>(
-  { nodes, dialect, pollNs, reducer }: FrrListening<Row>,
+export function listenToRouters<Row extends NeighborRow>(
+  { nodes, dialect, pollNs, reducer }: RouterListening<Row>,
   context: WatchContext,
 ): Watch {
   const listener = { protocol: dialect.protocol, pollNs, reducer, context, isWarned: false };
@@ -44,7 +44,7 @@ export function listenToFrr<Row extends NeighborRow>(
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
     context.limitResolution(BIRD_RESOLUTION_NS);
   }
-  return followFrr(nodes, context);
+  return followRouters(nodes, context);
 }
 
 const DIALECTS: readonly FrrDialect[] = [zebra, ospfd, ospf6d, isisd, bgpd, bfdd];
@@ -79,16 +79,16 @@ interface News {
   readonly sinceNs: number;
 }
 
-const clients = new WeakMap<StartedLab, FrrClient>();
+const clients = new WeakMap<StartedLab, RouterClient>();
 
-function clientOf(context: WatchContext): FrrClient {
-  const client = clients.get(context.lab) ?? new FrrClient(context);
+function clientOf(context: WatchContext): RouterClient {
+  const client = clients.get(context.lab) ?? new RouterClient(context);
   clients.set(context.lab, client);
   return client;
 }
 
 /** The one client of a run. It treats all daemons of a node alike whoever listens, so a second observer costs them nothing. */
-class FrrClient {
+class RouterClient {
   readonly #context: WatchContext;
   readonly #stamps: StampConverter;
   /** by node and daemon */
@@ -143,7 +143,7 @@ class FrrClient {
 
   #newDaemon(node: StartedNode, dialect: FrrDialect | typeof BIRD): Followed {
     const { room, lab } = this.#context;
-    const context: FrrDaemonContext = {
+    const context: DaemonContext = {
       stamps: this.#stamps,
       mayDebug: lab.topology.attached === undefined,
       now: () => room.now(),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { isKnownRelease } from '../../../../src/observe/ask/frr-dialect.ts';
-import { FrrTable } from '../../../../src/observe/ask/frr-table.ts';
+import { isKnownRelease } from '../../../../src/observe/ask/dialect.ts';
+import { NeighborHistory } from '../../../../src/observe/ask/neighbor-history.ts';
 import { bgpd } from '../../../../src/observe/bgp/frr-bgp.ts';
 import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
 import { ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
@@ -8,7 +8,7 @@ import { ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
 /** Times are milliseconds; an answer takes one. */
 function follow(dialect, first) {
   const history = [];
-  const table = new FrrTable(dialect.table, {
+  const table = new NeighborHistory(dialect.table, {
     onDetected: () => undefined,
     onTable(rows, sinceNs) {
       const value = Array.isArray(rows) ? rows.map(({ state }) => state).join() : rows;
@@ -39,7 +39,7 @@ const full = (upTimeInMsec = 60_000) =>
 const nsm = (from, to) =>
   `NSM[eth1:10.0.0.1:2.2.2.2:default]: State change ${from} -> ${to} (KillNbr)`;
 
-describe('FrrTable', () => {
+describe('NeighborHistory', () => {
   it('tells a flap that no answer shows', () => {
     const { line, answer, changes } = follow(ospfd, full());
     line(100, nsm('Full', 'ExStart'));

@@ -1,7 +1,7 @@
 import { groupBy } from '../../group-by.ts';
 import { ROUTING_RESOLUTION_NS } from '../lateness.ts';
 import type { Answer } from './daemon-session.ts';
-import type { Change, NeighborRow, TableDialect } from './frr-dialect.ts';
+import type { Change, NeighborRow, TableDialect } from './dialect.ts';
 
 export interface TableListener<Row> {
   /** in order of time */
@@ -16,7 +16,7 @@ type Stamped<Row extends NeighborRow> = Change<Row> & { readonly tNs: number };
  * The history of one daemon's neighbour table. Lines of its log say when something changed; the answer that follows them
  * supplies what lines leave out, and checks them. Where the two disagree, the table was unknown.
  */
-export class FrrTable<Row extends NeighborRow> {
+export class NeighborHistory<Row extends NeighborRow> {
   readonly #dialect: TableDialect<Row>;
   readonly #listener: TableListener<Row>;
   readonly #read: (line: string, tNs: number) => Change<Row> | undefined;

@@ -1,5 +1,5 @@
 import type { RoutingStage, RoutingStep } from '../../record/routing-events.ts';
-import type { StepRule } from './frr-dialect.ts';
+import type { StepRule } from './dialect.ts';
 
 /** Shorter than the least time between two runs of SPF or of best-path selection, by FRR's defaults (50 ms). */
 const BURST_GAP_NS = 20e6;
