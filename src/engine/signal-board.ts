@@ -7,6 +7,8 @@ import type { EventLog } from './event-log.ts';
 export class SignalBoard {
   readonly #log: EventLog;
   readonly #specs: ReadonlyMap<string, SignalSpec>;
+  /** since when each signal has had its value */
+  readonly #fromNs = new Map<string, number>();
   readonly #values = new Map<string, SignalValue>();
   readonly #listeners: ((labNs: number) => void)[] = [];
   readonly #settled: ((labNs: number) => void)[] = [];
@@ -33,11 +35,14 @@ export class SignalBoard {
   }
 
   set(path: string, value: SignalValue, atNs: number, sinceNs?: number): void {
-    if (this.#values.has(path) && this.#values.get(path) === value) return;
+    const fromNs = sinceNs ?? atNs;
+    const isUnknownLonger = value === null && fromNs < (this.#fromNs.get(path) ?? -Infinity);
+    if (this.#values.get(path) === value && !isUnknownLonger) return;
     if (!this.#specs.has(path)) throw new Error(`signal '${path}' was never declared`);
     // what lasted no time at all (several changes at one instant) was not
     if (atNs > this.#lastNs) this.#sayRest();
     this.#values.set(path, value);
+    this.#fromNs.set(path, fromNs);
     this.#log.add(atNs, {
       type: 'signal',
       signal: path,

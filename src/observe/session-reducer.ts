@@ -14,6 +14,7 @@ export interface Session {
   readonly state: string;
   /** the daemon's own count of how often it went down, which covers what nobody saw */
   readonly drops?: number;
+  readonly uptimeNs?: number | undefined;
 }
 
 /** How a session went down. */
@@ -35,23 +36,37 @@ export interface SessionProtocol<Row extends Session> {
   peerOf(node: string, row: Row): string | undefined;
   /** What both ends have alike, and other sessions between the two routers do not. */
   sharedId(node: string, row: Row): string;
-  /** further signals of each pair, by name */
+  /** further signals of each pair, by name; `last` is null where the last drop is not known */
   readonly details?: Readonly<
-    Record<string, (up: readonly Row[], last: Drop<Row> | undefined) => SignalValue>
+    Record<string, (up: readonly Row[], last: Drop<Row> | null | undefined) => SignalValue>
   >;
 }
 
 interface Router<Row> {
   isKnown: boolean;
+  hasGap: boolean;
   /** the last that were known, with those that are missed */
   rows: readonly Row[];
   byPeer: ReadonlyMap<string | undefined, readonly Row[]>;
   readonly everUp: Set<string>;
-  /** by peer */
-  readonly flaps: Map<string | undefined, { readonly count: number; readonly last: Drop<Row> }>;
+  /** by peer; null: not known */
+  readonly flaps: Map<
+    string | undefined,
+    { readonly count: number | null; readonly last: Drop<Row> | null }
+  >;
 }
 
 const targetOf = ({ target, name }: Session): string => target ?? name;
+
+function addDrops<Row>(
+  { flaps }: Router<Row>,
+  peer: string | undefined,
+  drops: number,
+  last: Drop<Row>,
+): void {
+  const { count = 0 } = flaps.get(peer) ?? {};
+  flaps.set(peer, { count: count === null ? null : count + drops, last });
+}
 
 /** Tables of sessions in; `state` and `flaps` of each pair and the signals of the whole lab out. */
 export class SessionReducer<Row extends Session> {
@@ -67,10 +82,16 @@ export class SessionReducer<Row extends Session> {
     this.#protocol = protocol;
     this.#set = inOrder(set);
     this.#pairsOf = groupBy(protocol.pairs, ([from]) => from);
-    this.#tally = new SessionTally(protocol.nodes);
+    const { count, all } = protocol.signals;
+    this.#tally = new SessionTally(
+      protocol.nodes,
+      { count: `${id}.${count}`, all: `${id}.${all}` },
+      set,
+    );
     for (const node of protocol.nodes) {
       this.#routers.set(node, {
         isKnown: false,
+        hasGap: false,
         rows: [],
         byPeer: new Map(),
         everUp: new Set(),
@@ -83,7 +104,7 @@ export class SessionReducer<Row extends Session> {
   onAnswer(node: string, answer: Answer<readonly Row[]>, tNs: number, sinceNs: number = tNs): void {
     const router = this.#routers.get(node);
     if (router === undefined) return;
-    const before = router.byPeer;
+    const { byPeer: before, isKnown: wasKnown } = router;
     router.isKnown = answer !== null;
     if (answer !== null) this.#take(node, router, answer);
     this.#count(node);
@@ -91,12 +112,17 @@ export class SessionReducer<Row extends Session> {
       const [was, is] = [before, router.byPeer].map((rows) =>
         this.#upIds(node, rows.get(peer)).join(),
       );
-      if (peer !== undefined && was !== is) this.#count(peer);
+      if (peer !== undefined && (was !== is || wasKnown !== router.isKnown)) this.#count(peer);
     }
     this.#tellPairs(node, router, tNs, sinceNs);
-    const { count, all } = this.#protocol.signals;
-    this.#set(`${this.#id}.${count}`, this.#tally.count, tNs, sinceNs);
-    this.#set(`${this.#id}.${all}`, this.#tally.isComplete, tNs, sinceNs);
+    if (answer === null) this.#tally.retract(tNs, sinceNs);
+    this.#tally.tell(tNs, sinceNs);
+  }
+
+  /** Sessions of this router may come and go unseen until its next table. */
+  onGap(node: string): void {
+    const router = this.#routers.get(node);
+    if (router !== undefined) router.hasGap = true;
   }
 
   /** The lab is ready. Sessions often flap while it comes up, which says nothing about a scenario. */
@@ -122,15 +148,8 @@ export class SessionReducer<Row extends Session> {
   #take(node: string, router: Router<Row>, answer: readonly Row[] | 'down'): void {
     const isDaemonDown = answer === 'down';
     const told = new Map((isDaemonDown ? [] : answer).map((row) => [row.name, row]));
-    for (const [peer, rows] of router.byPeer) {
-      for (const before of rows) {
-        const row = told.get(before.name);
-        const seen = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
-        const drops = Math.max(seen, (row?.drops ?? 0) - (before.drops ?? Infinity));
-        const count = (router.flaps.get(peer)?.count ?? 0) + drops;
-        if (drops > 0) router.flaps.set(peer, { count, last: { row, isDaemonDown } });
-      }
-    }
+    if (router.hasGap) this.#closeGap(node, router, told);
+    this.#countDrops(router, told, isDaemonDown);
     for (const row of told.values()) if (this.#isUp(row)) router.everUp.add(targetOf(row));
     const targets = new Set([...told.values()].map(targetOf));
     // a daemon that is dead, or has yet to read its configuration, still wants what it had
@@ -143,13 +162,36 @@ export class SessionReducer<Row extends Session> {
     router.byPeer = groupBy(router.rows, (row) => this.#protocol.peerOf(node, row));
   }
 
+  /** Only the daemon's own counters tell how many flaps a gap hides. */
+  #closeGap(node: string, router: Router<Row>, told: ReadonlyMap<string, Row>): void {
+    router.hasGap = false;
+    const isCounted = ({ name, drops = Infinity }: Row): boolean =>
+      (told.get(name)?.drops ?? -1) >= drops;
+    for (const [, peer] of this.#pairsOf.get(node) ?? []) {
+      const isExact = router.byPeer.get(peer)?.every(isCounted) ?? this.#protocol.isConfigured;
+      if (!isExact) router.flaps.set(peer, { count: null, last: null });
+    }
+  }
+
+  #countDrops(router: Router<Row>, told: ReadonlyMap<string, Row>, isDaemonDown: boolean): void {
+    for (const [peer, rows] of router.byPeer) {
+      for (const before of rows) {
+        const row = told.get(before.name);
+        const seen = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
+        const drops = Math.max(seen, (row?.drops ?? 0) - (before.drops ?? Infinity));
+        if (drops > 0) addDrops(router, peer, drops, { row, isDaemonDown });
+      }
+    }
+  }
+
   #count(node: string): void {
     const router = this.#routers.get(node);
     if (router === undefined) return;
     const up = [...router.byPeer].flatMap(([peer, rows]) => {
       const other = peer === undefined ? undefined : this.#routers.get(peer);
       // one end keeps a session that the other has lost until its timer is over
-      const theirs = other && this.#upIds(peer!, other.byPeer.get(node));
+      const theirs =
+        other?.isKnown === true ? this.#upIds(peer!, other.byPeer.get(node)) : undefined;
       return this.#upIds(node, rows)
         .filter((id) => theirs?.includes(id) ?? true)
         .map((id) => [...[node, peer].sort(), id].join(' '));
@@ -185,7 +227,7 @@ export class SessionReducer<Row extends Session> {
     const flaps = router.flaps.get(peer);
     return [
       ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? 'none'],
-      ['flaps', flaps?.count ?? 0],
+      ['flaps', flaps === undefined ? 0 : flaps.count],
       ...Object.entries(details).map(([name, of]) => [name, of(up, flaps?.last)] as const),
     ];
   }

@@ -1,8 +1,11 @@
+import { JointSignal } from './joint-signal.ts';
+import type { SetSignal } from './seen.ts';
+
 /** What one router adds to the signals of the whole lab. */
 export interface Share {
   /** its sessions that are up, by a name that both ends share */
   readonly up: readonly string[];
-  /** it misses none */
+  /** it misses none, whatever routers that are not known would say */
   readonly isComplete: boolean;
 }
 
@@ -13,12 +16,20 @@ export class SessionTally {
   readonly #ends = new Map<string, number>();
   readonly #unknown: Set<string>;
   readonly #incomplete = new Set<string>();
+  readonly #count: JointSignal;
+  readonly #all: JointSignal;
 
-  constructor(nodes: readonly string[]) {
+  constructor(
+    nodes: readonly string[],
+    paths: { readonly count: string; readonly all: string },
+    set: SetSignal,
+  ) {
+    this.#count = new JointSignal(paths.count, set);
+    this.#all = new JointSignal(paths.all, set);
     this.#unknown = new Set(nodes);
   }
 
-  /** null: the router is not known, and so neither is the whole */
+  /** null: the router is not known */
   set(node: string, share: Share | null): void {
     for (const session of this.#shares.get(node)?.up ?? []) this.#add(session, -1);
     for (const session of share?.up ?? []) this.#add(session, 1);
@@ -29,13 +40,18 @@ export class SessionTally {
     else this.#incomplete.delete(node);
   }
 
-  get count(): number | null {
-    return this.#unknown.size > 0 ? null : this.#ends.size;
+  /** A router turns out to have been unknown since `sinceNs`. */
+  retract(tNs: number, sinceNs: number): void {
+    this.#count.retract(tNs, sinceNs);
+    this.#all.retract(tNs, sinceNs);
   }
 
-  /** A lab without any session is not complete. */
-  get isComplete(): boolean | null {
-    return this.count === null ? null : this.count > 0 && this.#incomplete.size === 0;
+  /** Sets both signals. A lab without any session is not complete. */
+  tell(tNs: number, sinceNs: number): void {
+    const count = this.#unknown.size > 0 ? null : this.#ends.size;
+    const hasAny = count === null ? null : count > 0;
+    this.#count.set(count, tNs, sinceNs);
+    this.#all.set(this.#incomplete.size === 0 && hasAny, tNs, sinceNs);
   }
 
   #add(session: string, change: number): void {

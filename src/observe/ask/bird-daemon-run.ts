@@ -11,7 +11,7 @@ import {
   type BirdInstance,
 } from './bird-dialect.ts';
 import { BirdProtocol } from './bird-protocol-run.ts';
-import { Disconnected, type DaemonContext } from './frr-daemon-run.ts';
+import { Disconnected, type DaemonContext } from './daemon-context-run.ts';
 import { MS } from './dialect.ts';
 import { PATIENCE_POLLS } from './polling-run.ts';
 
@@ -60,6 +60,11 @@ export class BirdDaemon {
 
   onStarted(): void {
     void this.#converse();
+  }
+
+  /** Has the debug flags set again with the next question. */
+  renewDebugs(): void {
+    this.#connection?.flags.clear();
   }
 
   /** From now on steps and timers are emitted. Resolves when the daemon tells them. */

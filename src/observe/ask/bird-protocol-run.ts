@@ -1,7 +1,7 @@
 import type { RoutingStep } from '../../record/routing-events.ts';
 import type { BirdDialect, BirdInstance } from './bird-dialect.ts';
 import { TickFinder } from './bird-tick.ts';
-import type { DaemonContext } from './frr-daemon-run.ts';
+import type { DaemonContext } from './daemon-context-run.ts';
 import { MS, SECONDS, type NeighborRow } from './dialect.ts';
 import { StepReader } from './step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
@@ -33,7 +33,8 @@ export class BirdProtocol {
     this.#steps = new StepReader(dialect.steps);
     this.#timers = new TimerReader(dialect.timers);
     this.table = new NeighborHistory(dialect.table, {
-      onTable: (table, sinceNs) => context.onTable(dialect.protocol, table, sinceNs),
+      onTable: (...told) => context.onTable(dialect.protocol, ...told),
+      onUnexplained: () => context.onUnexplained(),
       onDetected: (what, since) => {
         this.#emitStep({ stage: 'detected', what, since });
         // sessions negotiate theirs
@@ -86,6 +87,7 @@ export class BirdProtocol {
       if (unlogged.hasFlapped(this.#last.answer, answer)) this.table.onSilence(this.#last.askedNs);
       this.#last = { answer, askedNs };
     }
+    if (table.usesWallClock === true) this.table.isSkewed ||= this.#context.isSkewed();
     this.table.onAnswer(answer, nowNs);
     if (this.#wantsSteps && this.#areTimersDue) await this.#tellTimers(ask);
   }

@@ -1,25 +1,14 @@
-import type { RoutingProtocol, RoutingStage } from '../../record/routing-events.ts';
+import type { RoutingStage } from '../../record/routing-events.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { jsonOf } from './json.ts';
-
-/** How one daemon of FRR is made to talk, and what its words mean. */
-export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
-  readonly daemon: string;
-  readonly protocol: RoutingProtocol;
-  /** absent: it has no neighbours */
-  readonly table?: TableDialect<Row>;
-  /** These write a line for each route or LSA, so they stay off until the lab has come up. */
-  readonly stepDebugs: readonly string[];
-  readonly steps: readonly StepRule[];
-  /** by the command whose answer has them */
-  readonly timers: Readonly<Record<string, readonly TimerRule[]>>;
-}
 
 /** A neighbour or session in the table of a daemon. */
 export interface NeighborRow {
   readonly state: string;
   /** why it last went down, in words */
   readonly reason?: string | undefined;
+  /** It has been in its state for at least this long. */
+  readonly uptimeNs?: number | undefined;
 }
 
 export interface TableDialect<Row extends NeighborRow> {
@@ -39,8 +28,12 @@ export interface TableDialect<Row extends NeighborRow> {
   moved?(row: Row, before: Row | undefined, change: Change<Row>): Row;
   /** Adds to a row of an answer what only the log tells. */
   merged?(row: Row, before: Row): Row;
-  /** Does a row prove that it has been up for all of the last `forNs`, since it was `before`? */
-  isUnbroken?(row: Row, before: Row, forNs: number): boolean;
+  /** Does a row prove that it has been up for all of the last `forNs`, since it was `before`? Undefined: it does not say. */
+  isUnbroken?(row: Row, before: Row, forNs: number): boolean | undefined;
+  /** how far rounding may put `uptimeNs` below the truth */
+  readonly uptimeErrorNs?: number;
+  /** true: what `isUnbroken` reads jumps with the daemon's wall clock */
+  readonly usesWallClock?: boolean;
 }
 
 /** What a line of the log says about the table. */
@@ -69,6 +62,15 @@ export interface TimerRule {
 export const MS = 1e6;
 export const SECONDS = 1e9;
 
+/** The `isUnbroken` of tables that show an uptime. */
+export function hasUptime(
+  { uptimeNs }: NeighborRow,
+  _before: NeighborRow,
+  forNs: number,
+): boolean | undefined {
+  return uptimeNs === undefined ? undefined : uptimeNs >= forNs;
+}
+
 /** A timer whose values are the products of the groups of a global pattern. */
 export function textTimer(name: string, pattern: RegExp, unitNs: number): TimerRule {
   const readNs = (answer: string): readonly number[] =>
@@ -92,15 +94,4 @@ export function jsonTimer(
     return counts(json) ? [value * unitNs] : [];
   };
   return { name, readNs: (answer) => find(jsonOf(answer)) };
-}
-
-/** How long a queue of `show work-queues` waits for more work before it runs. */
-export function queueTimer(name: string, queue: string): TimerRule {
-  return textTimer(name, new RegExp(`^. +\\d+ +(\\d+)(?: +\\d+){6} ${queue}`, 'gm'), MS);
-}
-
-/** Dialects are tested with FRR 8.4 and 10.3, and trusted for the releases between. */
-export function isKnownRelease(version: string): boolean {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  return (major === 8 && minor >= 4) || major === 9 || (major === 10 && minor <= 3);
 }

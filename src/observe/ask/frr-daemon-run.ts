@@ -1,12 +1,10 @@
-import { existsSync } from 'node:fs';
-import { skewFile } from '../../fault/clock-skew/clock-skew.ts';
-import type { StampConverter } from '../../host/clock.ts';
 import { SeqpacketReader } from '../../host/unix-socket.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../record/routing-events.ts';
+import type { RoutingStep } from '../../record/routing-events.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
-import type { Answer } from './daemon-session.ts';
-import { isKnownRelease, type FrrDialect, type NeighborRow } from './dialect.ts';
+import { Disconnected, type DaemonContext } from './daemon-context-run.ts';
+import type { NeighborRow } from './dialect.ts';
+import { isKnownRelease, type FrrDialect } from './frr-dialect.ts';
 import { decodeLogLine, openLiveLog } from './frr-log-run.ts';
 import { StepReader } from './step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
@@ -14,22 +12,8 @@ import { FrrVty, vtyPath } from './frr-vty-run.ts';
 import { PATIENCE_POLLS } from './polling-run.ts';
 import { TimerReader } from './timer-reader.ts';
 
-export interface DaemonContext {
-  readonly stamps: StampConverter;
-  /** false in a lab that outlives the run, where debugs would stay on */
-  readonly mayDebug: boolean;
-  now(): number;
-  emit(event: RoutingStep | RoutingTimers): void;
-  onTable(protocol: RoutingProtocol, table: Answer<readonly NeighborRow[]>, sinceNs: number): void;
-  /** Its log cannot be relied on, so changes are only sure to be found by the next poll. */
-  onUnlogged(protocol: RoutingProtocol, why: string): void;
-}
-
 /** So many lines at once may have filled the socket. */
 const CROWDED_LINES = 64;
-
-/** The daemon went away in the middle of a conversation. */
-export class Disconnected extends Error {}
 
 /** What lasts as long as one process of the daemon. */
 interface Connection {
@@ -38,6 +22,7 @@ interface Connection {
   lost: number;
   heardNs: number;
   isCrowded: boolean;
+  hasTableDebugs: boolean;
   hasStepDebugs: boolean;
 }
 
@@ -65,7 +50,8 @@ export class FrrDaemon {
     this.#table =
       dialect.table &&
       new NeighborHistory(dialect.table, {
-        onTable: (table, sinceNs) => context.onTable(dialect.protocol, table, sinceNs),
+        onTable: (...told) => context.onTable(dialect.protocol, ...told),
+        onUnexplained: () => context.onUnexplained(),
         onDetected: (what, since) => {
           if (!this.#wantsSteps) return;
           this.#emitStep({ stage: 'detected', what, since });
@@ -84,6 +70,11 @@ export class FrrDaemon {
       this.#table?.onDown(this.#context.now());
       return;
     }
+    if (this.#table && this.#dialect.table?.usesWallClock === true) {
+      this.#table.isSkewed ||= this.#context.isSkewed();
+      // no uptime would show that they are off
+      if (this.#table.isSkewed) this.renewDebugs();
+    }
     if (this.#timersDue === 'at-poll') this.#timersDue = 'now';
     this.#isTableDue = true;
     void this.#converse();
@@ -94,6 +85,13 @@ export class FrrDaemon {
     if (this.#connection !== undefined) return;
     this.#table?.onDown(this.#context.now());
     void this.#converse();
+  }
+
+  /** Has the debugs turned on again before the next question. */
+  renewDebugs(): void {
+    if (this.#connection?.log === undefined) return;
+    this.#connection.hasTableDebugs = false;
+    this.#connection.hasStepDebugs = false;
   }
 
   /** From now on steps and timers are emitted. Resolves when the daemon logs them. */
@@ -133,6 +131,10 @@ export class FrrDaemon {
       // only the next line tells whether any were dropped
       return this.#ask(connection, 'logmsg debugging chaos checks for lost lines');
     }
+    if (!connection.hasTableDebugs) {
+      connection.hasTableDebugs = true;
+      return this.#give(connection, this.#dialect.table?.debugs ?? []);
+    }
     if (this.#wantsSteps && connection.log !== undefined && !connection.hasStepDebugs) {
       connection.hasStepDebugs = true;
       return this.#give(connection, this.#dialect.stepDebugs);
@@ -151,6 +153,7 @@ export class FrrDaemon {
       lost: 0,
       heardNs: this.#context.now(),
       isCrowded: false,
+      hasTableDebugs: true,
       hasStepDebugs: false,
     };
     this.#connection = connection;
@@ -223,7 +226,8 @@ export class FrrDaemon {
   #hear(connection: Connection, packets: readonly Buffer[]): void {
     const nowNs = this.#context.now();
     const lines = packets.flatMap((packet) => decodeLogLine(packet, this.#context.stamps) ?? []);
-    const isBehind = nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#isSkewed();
+    const isBehind =
+      nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#context.isSkewed();
     for (const { tNs: stampNs, lost, text } of lines) {
       const tNs = isBehind ? nowNs : Math.min(stampNs, nowNs);
       if (lost > connection.lost) this.#table?.onLoss(connection.heardNs);
@@ -236,11 +240,6 @@ export class FrrDaemon {
     if (this.#table === undefined) return;
     if (lines.length >= CROWDED_LINES) connection.isCrowded = true;
     if (connection.isCrowded || this.#table.needsAnswer) void this.#converse();
-  }
-
-  /** Under the fault clock-skew its stamps are wrong, and lines are dated on arrival. */
-  #isSkewed(): boolean {
-    return existsSync(`/proc/${String(this.#node.initPid)}/root${skewFile(this.#dialect.daemon)}`);
   }
 
   get #source(): Pick<RoutingStep, 'node' | 'protocol'> {

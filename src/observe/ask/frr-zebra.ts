@@ -1,4 +1,4 @@
-import { queueTimer, type FrrDialect } from './dialect.ts';
+import { queueTimer, type FrrDialect } from './frr-dialect.ts';
 
 export const zebra: FrrDialect = {
   daemon: 'zebra',

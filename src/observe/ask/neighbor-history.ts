@@ -1,11 +1,14 @@
 import { groupBy } from '../../group-by.ts';
 import { ROUTING_RESOLUTION_NS } from '../lateness.ts';
+import { Continuity } from './continuity.ts';
 import type { Answer } from './daemon-session.ts';
 import type { Change, NeighborRow, TableDialect } from './dialect.ts';
 
 export interface TableListener<Row> {
-  /** in order of time */
-  onTable(table: Answer<readonly Row[]>, sinceNs: number): void;
+  /** In order of time. `isGap`: changes may be missed until the next table, whereas a silent daemon's log tells them later. */
+  onTable(table: Answer<readonly Row[]>, sinceNs: number, isGap: boolean): void;
+  /** A neighbour came or went without a line. */
+  onUnexplained(): void;
   /** A neighbour went or came fully up, at a moment that the daemon has stamped. */
   onDetected(what: string, sinceNs: number): void;
 }
@@ -19,7 +22,8 @@ type Stamped<Row extends NeighborRow> = Change<Row> & { readonly tNs: number };
 export class NeighborHistory<Row extends NeighborRow> {
   readonly #dialect: TableDialect<Row>;
   readonly #listener: TableListener<Row>;
-  readonly #read: (line: string, tNs: number) => Change<Row> | undefined;
+  readonly #continuity: Continuity<Row>;
+  #read: (line: string, tNs: number) => Change<Row> | undefined;
   #rows: readonly Row[] = [];
   /** logged before the open question, and since */
   #covered: Stamped<Row>[] = [];
@@ -28,15 +32,21 @@ export class NeighborHistory<Row extends NeighborRow> {
   #unplaced: Stamped<Row>[] = [];
   #askedNs = 0;
   #toldNs = -Infinity;
+  #answeredNs = -Infinity;
+  /** The rows, and the lines since, are all that has happened. */
   #isKnown = false;
+  #isSilent = false;
   #lostSinceNs: number | undefined;
   #isDoubted = false;
   /** false: changes are found by asking, and dated when they are found */
   isLogged = true;
+  /** true: the daemon's wall clock may jump */
+  isSkewed = false;
 
   constructor(dialect: TableDialect<Row>, listener: TableListener<Row>) {
     this.#dialect = dialect;
     this.#listener = listener;
+    this.#continuity = new Continuity(dialect);
     this.#read = dialect.reader();
   }
 
@@ -62,35 +72,34 @@ export class NeighborHistory<Row extends NeighborRow> {
   /** All lines that have arrived by now must have been given to `onLine`. */
   onAnswer(text: string, tNs: number): void {
     const answer = this.#dialect.parse(text);
-    if (answer === undefined) return this.onSilence(this.#askedNs);
+    if (answer === undefined) {
+      this.settle();
+      return this.#tell(null, this.#askedNs);
+    }
     this.#bridgeLoss(answer, tNs);
     this.#replay(this.#covered.splice(0), answer);
     // the answer may be older or newer than these lines
     if (this.#fresh.length > 0) return;
-    const unplaced = this.#unplaced.filter((change) => this.#isMajor(change));
-    const isSurprise = this.isLogged && unplaced.length === 0 && !this.#hasSameUp(answer);
+    const isSurprise = this.#isKnown && this.#isSurprise(answer);
     // a daemon flushes its log when it next waits, which may be just after it has answered
-    this.#isDoubted = isSurprise && this.#isKnown && !this.#isDoubted;
+    this.#isDoubted = isSurprise && !this.#isDoubted;
     if (this.#isDoubted) return;
-    const [first, last] = [unplaced[0], unplaced.at(-1) ?? this.#unplaced.at(-1)];
-    this.#unplaced = [];
-    if (isSurprise) this.#forget(this.#toldNs);
-    else if (first && last && last.tNs - first.tNs > ROUTING_RESOLUTION_NS) this.#forget(first.tNs);
-    const rows = this.#merged(answer);
-    if (!this.#isKnown) return this.#tell(rows, tNs);
-    if (first !== undefined) this.#detect(rows, first);
-    this.#tell(rows, last?.tNs ?? this.#askedNs);
+    if (isSurprise) this.#onUnexplained();
+    this.#accept(answer, tNs);
+    this.#continuity.onAnswer(answer, tNs);
+    this.#answeredNs = tNs;
   }
 
   /** The daemon has not answered a question of `sinceNs`. */
   onSilence(sinceNs: number): void {
     this.settle();
-    this.#tell(null, sinceNs);
+    this.#tell(null, sinceNs, !this.#isKnown || !this.isLogged);
   }
 
   onDown(tNs: number): void {
     this.settle();
     this.#rows = [];
+    this.#read = this.#dialect.reader();
     this.#tell('down', tNs);
   }
 
@@ -105,6 +114,49 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#lostSinceNs = undefined;
   }
 
+  get #trustsUptime(): boolean {
+    return !(this.isSkewed && this.#dialect.usesWallClock === true);
+  }
+
+  #isBrokenIn(answer: readonly Row[]): boolean {
+    return this.#trustsUptime && this.#continuity.isBrokenIn(answer, this.#askedNs);
+  }
+
+  #isSurprise(answer: readonly Row[]): boolean {
+    if (this.#unplaced.some((change) => this.#isMajor(change))) return false;
+    return (this.isLogged && !this.#hasSameUp(answer)) || this.#isBrokenIn(answer);
+  }
+
+  /** Does a line start from a state that its row was not in? One that the last answer overtook may. */
+  #skipsAChange(change: Stamped<Row>, before: Row | undefined): boolean {
+    if (change.from === undefined || change.tNs <= this.#answeredNs) return false;
+    if (!this.#isMajor(change) || this.#unplaced.some((each) => this.#isMajor(each))) return false;
+    return (change.from === this.#dialect.up) !== (before?.state === this.#dialect.up);
+  }
+
+  #onUnexplained(): void {
+    this.#forget(this.#toldNs);
+    this.#listener.onUnexplained();
+  }
+
+  /** Takes an answer for the table, dated by the lines that named no row. */
+  #accept(answer: readonly Row[], tNs: number): void {
+    const unplaced = this.#unplaced.splice(0);
+    const major = unplaced.filter((change) => this.#isMajor(change));
+    const [first, last] = [major[0], major.at(-1) ?? unplaced.at(-1)];
+    if (
+      first &&
+      last &&
+      (last.tNs - first.tNs > ROUTING_RESOLUTION_NS || this.#isBrokenIn(answer))
+    ) {
+      this.#forget(first.tNs);
+    }
+    const rows = this.#merged(answer);
+    if (!this.#isKnown) return this.#tell(rows, tNs);
+    if (first !== undefined) this.#detect(rows, first);
+    this.#tell(rows, this.#isSilent ? tNs : (last?.tNs ?? this.#askedNs));
+  }
+
   /** Lost lines do no harm if the answer proves that no neighbour came or went meanwhile. */
   #bridgeLoss(answer: readonly Row[], tNs: number): void {
     const sinceNs = this.#lostSinceNs;
@@ -115,7 +167,8 @@ export class NeighborHistory<Row extends NeighborRow> {
     const before = this.#upRows(this.#rows);
     const forNs = tNs - sinceNs - ROUTING_RESOLUTION_NS;
     const isUnbroken = ([key, row]: readonly [string, Row]): boolean =>
-      forNs <= 0 || this.#dialect.isUnbroken?.(row, before.get(key)!, forNs) === true;
+      forNs <= 0 ||
+      (this.#trustsUptime && this.#dialect.isUnbroken?.(row, before.get(key)!, forNs) === true);
     if (!this.#hasSameUp(answer) || ![...this.#upRows(answer)].every(isUnbroken)) {
       this.#forget(sinceNs);
     }
@@ -132,6 +185,8 @@ export class NeighborHistory<Row extends NeighborRow> {
         this.#unplaced.push(change);
         continue;
       }
+      if (this.#skipsAChange(change, before)) return this.#onUnexplained();
+      if (this.#isMajor(change)) this.#continuity.onChange(this.#dialect.keyOf(details));
       const rows = this.#rows.filter((row) => row !== before);
       if (change.to !== 'none') {
         const row = { ...details, state: change.to, reason: change.reason };
@@ -179,10 +234,12 @@ export class NeighborHistory<Row extends NeighborRow> {
     if (this.#isKnown) this.#tell(null, sinceNs);
   }
 
-  #tell(table: Answer<readonly Row[]>, sinceNs: number): void {
-    this.#isKnown = table !== null;
+  #tell(table: Answer<readonly Row[]>, sinceNs: number, isGap: boolean = table === null): void {
+    this.#isKnown = !isGap;
+    this.#isSilent = table === null;
+    if (isGap || table === 'down') this.#continuity.clear();
     if (table !== null && table !== 'down') this.#rows = table;
     this.#toldNs = Math.max(this.#toldNs, sinceNs);
-    this.#listener.onTable(table, this.#toldNs);
+    this.#listener.onTable(table, this.#toldNs, isGap);
   }
 }

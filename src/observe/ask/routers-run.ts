@@ -1,4 +1,5 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
+import { skewFile } from '../../fault/clock-skew/clock-skew.ts';
 import { ifThere } from '../../host/absent.ts';
 import { monotonicNs, StampConverter } from '../../host/clock.ts';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
@@ -11,20 +12,27 @@ import { ospf6d, ospfd } from '../ospf/frr-ospf.ts';
 import { DEFAULT_POLL_NS } from '../parameters.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 import { BirdDaemon } from './bird-daemon-run.ts';
+import type { DaemonContext } from './daemon-context-run.ts';
 import type { Answer } from './daemon-session.ts';
-import { FrrDaemon, type DaemonContext } from './frr-daemon-run.ts';
-import type { FrrDialect, NeighborRow } from './dialect.ts';
+import { FrrDaemon } from './frr-daemon-run.ts';
+import type { NeighborRow } from './dialect.ts';
+import type { FrrDialect } from './frr-dialect.ts';
 import { vtyDirectory } from './frr-vty-run.ts';
 import { zebra } from './frr-zebra.ts';
 import type { AnswerReducer } from './polling-run.ts';
 import { runsBird } from './router-nodes.ts';
+
+interface TableReducer<Row> extends AnswerReducer<readonly Row[]> {
+  /** Changes may be missed until the next table of this node. */
+  onGap?(node: string): void;
+}
 
 export interface RouterListening<Row extends NeighborRow> {
   readonly nodes: readonly string[];
   readonly dialect: FrrDialect<Row>;
   readonly pollNs: number;
   /** gets the whole table at each change, with the daemon's stamp as `sinceNs`, and again at each poll */
-  readonly reducer: AnswerReducer<readonly Row[]>;
+  readonly reducer: TableReducer<Row>;
 }
 
 /** Has the events `routing-step` and `routing-timers` of these nodes emitted, once however many observers ask. */
@@ -60,7 +68,7 @@ const START_WITHIN_MS = 5000;
 interface Listener {
   readonly protocol: RoutingProtocol;
   readonly pollNs: number;
-  readonly reducer: AnswerReducer<readonly NeighborRow[]>;
+  readonly reducer: TableReducer<NeighborRow>;
   readonly context: WatchContext;
   isWarned: boolean;
 }
@@ -77,6 +85,7 @@ interface News {
   readonly protocol: RoutingProtocol;
   readonly table: Answer<readonly NeighborRow[]>;
   readonly sinceNs: number;
+  readonly isGap: boolean;
 }
 
 const clients = new WeakMap<StartedLab, RouterClient>();
@@ -143,15 +152,22 @@ class RouterClient {
 
   #newDaemon(node: StartedNode, dialect: FrrDialect | typeof BIRD): Followed {
     const { room, lab } = this.#context;
+    const service = dialect === BIRD ? BIRD : dialect.daemon;
     const context: DaemonContext = {
       stamps: this.#stamps,
       mayDebug: lab.topology.attached === undefined,
       now: () => room.now(),
+      isSkewed: () => existsSync(`/proc/${String(node.initPid)}/root${skewFile(service)}`),
       emit: (event) => this.#context.emit(room.now(), event),
-      onTable: (protocol, table, sinceNs) => {
+      onTable: (protocol, table, sinceNs, isGap) => {
         if (followed.listeners.length === 0) return;
-        this.#news.push({ of: followed, protocol, table, sinceNs });
+        this.#news.push({ of: followed, protocol, table, sinceNs, isGap });
         this.#handOnLater();
+      },
+      onUnexplained: () => {
+        for (const each of this.#followed.get(node.name)?.values() ?? []) {
+          each.daemon.renewDebugs();
+        }
       },
       onUnlogged: (protocol, why) => {
         followed.whyUnlogged.set(protocol, why);
@@ -208,10 +224,11 @@ class RouterClient {
     const nowNs = this.#context.room.now();
     this.#news.sort((a, b) => a.sinceNs - b.sinceNs);
     const due = this.#news.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
-    for (const { of, protocol, table, sinceNs } of this.#news.splice(0, due)) {
+    for (const { of, protocol, table, sinceNs, isGap } of this.#news.splice(0, due)) {
       const whyUnlogged = of.whyUnlogged.get(protocol);
       for (const listener of of.listeners.filter((each) => each.protocol === protocol)) {
         if (whyUnlogged !== undefined) warn(listener, of.node, whyUnlogged);
+        if (isGap) listener.reducer.onGap?.(of.node);
         listener.reducer.onAnswer(of.node, table, nowNs, sinceNs);
       }
     }

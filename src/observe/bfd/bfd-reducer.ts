@@ -3,7 +3,7 @@ import type { Topology } from '../../lab/topology.ts';
 import { routerNodes } from '../ask/router-nodes.ts';
 import { Peers } from '../peers.ts';
 import type { AddressSeen, SetSignal } from '../seen.ts';
-import { SessionReducer, type Session } from '../session-reducer.ts';
+import { SessionReducer, type Drop, type Session } from '../session-reducer.ts';
 import { BFD_STATES, bfdPairs, type BfdParams, type BfdState, type Diagnostic } from './bfd.ts';
 
 export interface BfdSession extends Session {
@@ -15,6 +15,15 @@ export interface BfdSession extends Session {
   readonly detectionTimeNs: number;
   /** null: the daemon does not tell it */
   readonly diagnostic: Diagnostic | null;
+}
+
+/** 'none' is kept for a session that was never lost. */
+function diagnosticOf(drop: Drop<BfdSession> | undefined): Diagnostic | null {
+  if (drop === undefined) return 'none';
+  const { row, isDaemonDown } = drop;
+  if (isDaemonDown) return 'daemon-down';
+  if (row?.state === 'admin-down') return 'admin-down';
+  return row === undefined || row.diagnostic === 'none' ? null : row.diagnostic;
 }
 
 /** Sessions as each daemon tells them, and addresses, in; the signals of bfd.ts out. */
@@ -35,7 +44,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         // not every daemon tells discriminators, and only one end may name an interface
         sharedId: (_node, { neighbor }) => familyOf(neighbor),
         details: {
-          diagnostic: (_up, last) => (last?.row === undefined ? 'none' : last.row.diagnostic),
+          diagnostic: (_up, last) => (last === null ? null : diagnosticOf(last)),
           'detection-time': (up) =>
             up.length === 0 ? null : Math.max(...up.map((row) => row.detectionTimeNs)),
         },

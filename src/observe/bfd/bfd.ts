@@ -19,7 +19,7 @@ export interface BfdParams {
 export const BFD_STATES = ['none', 'admin-down', 'down', 'up'] as const;
 export type BfdState = (typeof BFD_STATES)[number];
 
-/** RFC 5880 4.1; its three codes for a path that is down are one here. */
+/** RFC 5880 4.1; its three codes for a path that is down are one here. 'daemon-down': the router's own daemon ended. */
 const DIAGNOSTICS = [
   'none',
   'time-expired',
@@ -28,6 +28,7 @@ const DIAGNOSTICS = [
   'forwarding-reset',
   'path-down',
   'admin-down',
+  'daemon-down',
 ] as const;
 export type Diagnostic = (typeof DIAGNOSTICS)[number];
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { jsonTimer, MS, type Change, type FrrDialect } from '../ask/dialect.ts';
+import { hasUptime, jsonTimer, MS, SECONDS, type Change } from '../ask/dialect.ts';
+import type { FrrDialect } from '../ask/frr-dialect.ts';
 import { jsonOf } from '../ask/json.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, Diagnostic } from './bfd.ts';
@@ -28,6 +29,7 @@ const peers = z.array(
     vrf: z.string().default('default'),
     interface: z.string().default(''),
     status: z.string(),
+    uptime: z.number().optional(),
     diagnostic: z.string(),
     'receive-interval': z.number(),
     'remote-transmit-interval': z.number(),
@@ -47,6 +49,7 @@ function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
       neighbor: line.peer,
       interface: line.interface,
       state: stateOf(line.status),
+      uptimeNs: line.uptime === undefined ? undefined : line.uptime * SECONDS,
       detectionTimeNs: line['remote-detect-multiplier'] * intervalMs * MS,
       diagnostic: diagnosticOf(line.diagnostic),
     };
@@ -94,6 +97,8 @@ export const bfdd: FrrDialect<BfdSession> = {
     keyOf: ({ name }) => name,
     nameOf: (row) => `session with ${row.neighbor}${row.interface && ` on ${row.interface}`}`,
     reader: () => changeOf,
+    isUnbroken: hasUptime,
+    uptimeErrorNs: SECONDS,
     moved: (row, _before, { reason }) => ({ ...row, diagnostic: diagnosticOf(reason) }),
   },
   stepDebugs: [],

@@ -35,6 +35,7 @@ export interface BgpRoute {
 
 /** The first that matches the daemon's words. */
 const REASONS: readonly (readonly [DownReason, RegExp])[] = [
+  ['daemon-down', /daemon is ending/],
   ['hold-timer', /hold timer/i],
   ['bfd', /bfd/i],
   ['unreachable', /(?:interface|link) down|(?:address|neighbor) lost|no path|NHT|IPv6 LLA/i],
@@ -77,7 +78,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
             ? connection.replace(/ \d+(?=,|$)/g, '')
             : connection,
         details: {
-          reason: (_up, last) => reasonOf(last),
+          reason: (_up, last) => (last === null ? null : reasonOf(last)),
           received: (up) => up.reduce((sum, { received }) => sum + received, 0),
           sent: (up) => up.reduce((sum, { sent }) => sum + sent, 0),
         },

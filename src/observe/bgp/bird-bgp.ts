@@ -115,6 +115,7 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
     nameOf: ({ neighbor }) => `session with ${neighbor}`,
     reader,
     isUnbroken: (row, before) => isSameMoment(row.since, before.since),
+    usesWallClock: true,
   },
   countdown: /^ +(?:Hold timer|Connect delay|Error wait): +([\d.]+)\/[1-9]/gm,
   stepDebugs,

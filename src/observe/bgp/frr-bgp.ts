@@ -1,13 +1,6 @@
 import { z } from 'zod';
-import {
-  jsonTimer,
-  MS,
-  queueTimer,
-  SECONDS,
-  textTimer,
-  type Change,
-  type FrrDialect,
-} from '../ask/dialect.ts';
+import { jsonTimer, MS, SECONDS, textTimer, type Change } from '../ask/dialect.ts';
+import { queueTimer, type FrrDialect } from '../ask/frr-dialect.ts';
 import { jsonOf } from '../ask/json.ts';
 import type { BgpRoute, BgpSession } from './bgp-reducer.ts';
 import { SESSION_STATES, type SessionState } from './bgp.ts';
@@ -115,7 +108,9 @@ const REASONS: Readonly<Record<string, string>> = {
 function reader(): (line: string, tNs: number) => Change<FrrBgpSession> | undefined {
   const reasons = new Map<string, string>();
   let interfaceDownNs = -Infinity;
+  let isEnding = false;
   return (line, tNs) => {
+    isEnding ||= line.startsWith('Terminating on signal');
     if (line.startsWith('Rx Intf down')) interfaceDownNs = tNs;
     const [, direction = '', peer, code, meaning = ''] = NOTIFICATION_LINE.exec(line) ?? [];
     if (peer !== undefined && code !== COLLISION) {
@@ -128,7 +123,7 @@ function reader(): (line: string, tNs: number) => Change<FrrBgpSession> | undefi
     }
     const [, key, from = '', to = ''] = STATE_LINE.exec(line) ?? [];
     if (key === undefined) return undefined;
-    const reason = reasons.get(key);
+    const reason = isEnding ? 'the daemon is ending' : reasons.get(key);
     reasons.delete(key);
     return { key, from: stateOf(from), to: stateOf(to), reason };
   };

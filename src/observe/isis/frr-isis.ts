@@ -1,32 +1,45 @@
-import {
-  MS,
-  SECONDS,
-  textTimer,
-  type Change,
-  type FrrDialect,
-  type TimerRule,
-} from '../ask/dialect.ts';
+import { hasUptime, MS, SECONDS, textTimer, type Change, type TimerRule } from '../ask/dialect.ts';
+import type { FrrDialect } from '../ask/frr-dialect.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
 
-/** ' r2   eth1   3  Up   29   2020.2020.2020'; columns that are full run into each other */
-const ROW =
-  /^ +(\S+) +(\S+?) *([0-3]) +(Up|Initializing|Down|Unknown) .*?((?:[\da-f]{4}\.?){3}) *$/;
-const HEADING = /^(?:Area .*:| *System Id .*|\s*|.*[Nn]ot enabled.*)$/;
+/** The lines of one adjacency: the neighbour's name, and others that are indented further. */
+const ADJACENCY =
+  /^ +(\S+) *\n +Interface: (\S+), Level: (\d), State: (\w+).*\n.* Last: (.*) ago\n(?: {4}.*\n)*? +SNPA: ([\da-f.]{14}).*(?:\n+ {4}.*)*/gm;
+const HEADING = /^(?:Area .*:|\s*|.*[Nn]ot enabled.*)$/;
 /** six spaces, for the MAC address of a point-to-point neighbour */
 const NO_SNPA = '2020.2020.2020';
 
-/** The answer to `show isis vrf all neighbor`. Its JSON form has only one neighbour for each interface in FRR 8. */
+const UNIT_SECONDS: Readonly<Record<string, number>> = {
+  w: 604_800,
+  d: 86_400,
+  h: 3600,
+  m: 60,
+  s: 1,
+};
+
+/** Of '1m5s', or '-' for none. It is a difference of whole seconds, so it may be one too many. */
+function leastUptimeNs(text: string): number | undefined {
+  if (!/^(?:-|(?:\d+[wdhms])+)$/.test(text)) return undefined;
+  const parts = [...text.matchAll(/(\d+)(\D)/g)];
+  return (
+    parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_SECONDS[unit!]!, -1) * SECONDS
+  );
+}
+
+/**
+ * The answer to `show isis vrf all neighbor detail`. In the brief form a long name runs into the next column, and the JSON
+ * form of FRR 8 has only one neighbour for each interface.
+ */
 function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefined {
-  const rows = text
-    .split('\n')
-    .filter((line) => !HEADING.test(line))
-    .map((line) => ROW.exec(line));
-  if (!rows.every((row) => row !== null)) return undefined;
-  return rows.map(([, system = '', name = '', level = '', state, snpa = '']) => ({
+  const rest = text.replace(ADJACENCY, '').split('\n');
+  if (!rest.every((line) => HEADING.test(line))) return undefined;
+  const rows = [...text.matchAll(ADJACENCY)];
+  return rows.map(([, system = '', name = '', level = '', state, uptime = '', snpa = '']) => ({
     name: snpa === NO_SNPA ? name : `${name} ${level} ${snpa}`,
     system,
     interface: name,
+    uptimeNs: leastUptimeNs(uptime),
     state: state === 'Up' ? 'up' : state === 'Initializing' ? 'initializing' : 'none',
     ...(snpa !== NO_SNPA && { lan: { level: Number(level), mac: snpa.match(/\w\w/g)!.join(':') } }),
   }));
@@ -66,13 +79,16 @@ export const isisd: FrrDialect<IsisAdjacency> = {
   protocol: 'isis',
   table: {
     debugs: ['debug isis adj-packets', 'debug isis events'],
-    command: 'show isis vrf all neighbor',
+    command: 'show isis vrf all neighbor detail',
     up: 'up',
     parse: parseIsisAdjacencies,
     keyOf: ({ name }) => name,
     nameOf: (row) =>
       `${row.lan ? `level-${row.lan.level} ` : ''}neighbour ${row.system} on ${row.interface}`,
     reader: () => changeOf,
+    isUnbroken: hasUptime,
+    uptimeErrorNs: 2 * SECONDS,
+    usesWallClock: true,
   },
   stepDebugs: ['debug isis spf-events'],
   steps: [

@@ -1,4 +1,5 @@
-import { jsonTimer, MS, SECONDS, type Change, type FrrDialect } from '../ask/dialect.ts';
+import { hasUptime, jsonTimer, MS, SECONDS, type Change } from '../ask/dialect.ts';
+import type { FrrDialect } from '../ask/frr-dialect.ts';
 import {
   FRR_STATES,
   parseOspf6Neighbors,
@@ -56,7 +57,7 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
     keyOf: (row) => `${row.interface}:${row.localAddress}:${row.routerId}`,
     nameOf,
     reader: () => (line) => changeOf(NEIGHBOR_LINE.exec(line)),
-    isUnbroken: ({ uptimeNs = 0 }, _before, forNs) => uptimeNs >= forNs,
+    isUnbroken: hasUptime,
   },
   // `debug ospf event` would tell the start of SPF, with several lines for each vertex and each hello
   stepDebugs: ['debug ospf lsa install', 'debug ospf zebra redistribute'],
@@ -103,6 +104,8 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
       INTERFACE6_DOWN_LINE.test(line)
         ? { from: 'full', to: 'none', reason: 'interface down' }
         : changeOf(NEIGHBOR6_LINE.exec(line)),
+    isUnbroken: hasUptime,
+    uptimeErrorNs: SECONDS,
   },
   stepDebugs: ['debug ospf6 spf time'],
   steps: [

@@ -54,7 +54,16 @@ export function parseOspf6Neighbors(text: string): readonly OspfNeighbor[] | und
     const state = FRR_STATES[textOf(line['state'])];
     if (state === undefined) return [];
     const [routerId, name] = [textOf(line['neighborId']), textOf(line['interfaceName'])];
-    return [{ routerId, address: '', interface: name, localAddress: '', state }];
+    return [
+      {
+        routerId,
+        address: '',
+        interface: name,
+        localAddress: '',
+        state,
+        ...uptimeOf(textOf(line['duration'])),
+      },
+    ];
   });
 }
 
@@ -78,6 +87,15 @@ function neighborOf(routerId: string, line: unknown): readonly OspfNeighbor[] {
       ...(typeof uptimeMs === 'number' && { uptimeNs: uptimeMs * 1e6 }),
     },
   ];
+}
+
+/** Of '01:02:03', or '4d01:02:03'. */
+function uptimeOf(duration: string): Pick<OspfNeighbor, 'uptimeNs'> {
+  const [, days = 0, hours, minutes, seconds] =
+    /^(?:(\d+)d)?(\d+):(\d+):(\d+)$/.exec(duration) ?? [];
+  if (seconds === undefined) return {};
+  const wholeMinutes = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes);
+  return { uptimeNs: (wholeMinutes * 60 + Number(seconds)) * 1e9 };
 }
 
 function textOf(value: unknown): string {

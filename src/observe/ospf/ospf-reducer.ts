@@ -57,7 +57,11 @@ export class OspfReducer {
     this.#set = inOrder(set);
     this.#pairs = joinedPairs(routerNodes(params.nodes, topology), topology);
     this.#pairsOf = groupBy(this.#pairs, ([from]) => from);
-    this.#tally = new SessionTally(routerNodes(params.nodes, topology));
+    this.#tally = new SessionTally(
+      routerNodes(params.nodes, topology),
+      { count: `${id}.neighbors`, all: `${id}.full` },
+      set,
+    );
     this.#places = new Places(topology);
     this.#version = params.version;
     for (const node of routerNodes(params.nodes, topology)) this.#tables.set(node, null);
@@ -121,8 +125,8 @@ export class OspfReducer {
     }
     for (const stale of this.#stale) this.#tally.set(stale, this.#shareOf(stale));
     this.#stale.clear();
-    this.#set(`${this.#id}.neighbors`, this.#tally.count, tNs, sinceNs);
-    this.#set(`${this.#id}.full`, this.#tally.isComplete, tNs, sinceNs);
+    if (table === null) this.#tally.retract(tNs, sinceNs);
+    this.#tally.tell(tNs, sinceNs);
   }
 
   /** What changes in a router concerns it and its neighbours only. */
@@ -284,9 +288,13 @@ export class OspfReducer {
     const settled = this.#adjacencies(node, isSettled);
     const hasFull = (name: string): boolean =>
       table.some((row) => row.interface === name && row.state === 'full');
+    // an adjacency with a silent router is not confirmed, but neither is it known to be lost
+    const unconfirmed = table.filter(
+      (row) => this.#tables.get(this.#nodeOf(node, row) ?? '') === null,
+    );
     const isComplete =
       table.every((row) => isSettled(row.state) || this.#isDouble(node, row)) &&
-      [...ever].every((adjacency) => settled.has(adjacency)) &&
+      [...ever].filter((adjacency) => !settled.has(adjacency)).length <= unconfirmed.length &&
       [...(this.#talking.get(node) ?? [])].every(hasFull);
     return { up, isComplete };
   }

@@ -131,8 +131,8 @@ describe('observers of FRR', function () {
     it('of a frozen daemon', () => {
       assert.equal(run.valueAt('isis.state["r1","r2"]', 2.1), null);
       assert.deepEqual(
-        [6.9, 9.9].map((seconds) => run.valueAt('isis.up', seconds)),
-        [null, true],
+        [2.1, 6.9, 9.9].map((seconds) => run.valueAt('isis.up', seconds)),
+        [null, false, true],
       );
     });
 

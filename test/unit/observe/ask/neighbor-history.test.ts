@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
-import { isKnownRelease } from '../../../../src/observe/ask/dialect.ts';
+import { isKnownRelease } from '../../../../src/observe/ask/frr-dialect.ts';
 import { NeighborHistory } from '../../../../src/observe/ask/neighbor-history.ts';
+import { bfdd } from '../../../../src/observe/bfd/frr-bfd.ts';
 import { bgpd } from '../../../../src/observe/bgp/frr-bgp.ts';
 import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
-import { ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
+import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
 
 /** Times are milliseconds; an answer takes one. */
 function follow(dialect, first) {
   const history = [];
+  const heard = { detected: [], gaps: 0, unexplained: 0 };
   const table = new NeighborHistory(dialect.table, {
-    onDetected: () => undefined,
-    onTable(rows, sinceNs) {
+    onDetected: (what) => heard.detected.push(what),
+    onUnexplained: () => heard.unexplained++,
+    onTable(rows, sinceNs, isGap) {
+      if (isGap) heard.gaps++;
       const value = Array.isArray(rows) ? rows.map(({ state }) => state).join() : rows;
       if (history.at(-1)?.[0] !== value) history.push([value, sinceNs / 1e6]);
     },
@@ -22,6 +26,7 @@ function follow(dialect, first) {
   answer(0, first);
   return {
     table,
+    heard,
     answer,
     line: (ms, text) => table.onLine(text, ms * 1e6),
     changes: () =>
@@ -39,7 +44,111 @@ const full = (upTimeInMsec = 60_000) =>
 const nsm = (from, to) =>
   `NSM[eth1:10.0.0.1:2.2.2.2:default]: State change ${from} -> ${to} (KillNbr)`;
 
+const adjacency = (ago, name = 'r2') => `Area a:
+ ${name.padEnd(20)}
+    Interface: eth1, Level: 3, State: Up, Expires in 2s
+    Adjacency flaps: 2, Last: ${ago} ago
+    Circuit type: L1L2, Speaks: IPv4
+    SNPA: 2020.2020.2020
+    Area Address(es):
+      49.0001
+
+`;
+const bfdPeer = (uptime) =>
+  JSON.stringify([
+    {
+      multihop: false,
+      peer: '10.0.0.2',
+      status: 'up',
+      uptime,
+      diagnostic: 'ok',
+      'receive-interval': 300,
+      'remote-transmit-interval': 300,
+      'remote-detect-multiplier': 3,
+    },
+  ]);
+const full6 = (duration) => JSON.stringify({ neighbors: [{ state: 'Full', duration }] });
+const established = (portLocal) =>
+  JSON.stringify({ default: { eth1: { bgpState: 'Established', portLocal } } });
+
 describe('NeighborHistory', () => {
+  for (const [dialect, first, later] of [
+    [ospfd, full(500), full(61_400)],
+    [ospf6d, full6('00:00:00'), full6('00:01:00')],
+    [isisd, adjacency('-'), adjacency('1m')],
+    [bfdd, bfdPeer(0), bfdPeer(60)],
+  ]) {
+    it(`finds a flap that ${dialect.daemon} did not log by its uptime, and none in rounding`, () => {
+      const { table, answer, changes, heard } = follow(dialect, first);
+      answer(60_900, later);
+      assert.ok(!table.needsAnswer);
+      for (const ms of [62_000, 62_001, 62_100]) answer(ms, first);
+      assert.equal(changes(), `null@60900 ${dialect.table.up}@62002`);
+      assert.deepEqual([heard.gaps, heard.unexplained], [1, 1]);
+    });
+  }
+
+  it('finds a flap that bgpd did not log by its connection', () => {
+    const { answer, changes } = follow(bgpd, established(40_000));
+    for (const ms of [1000, 1001]) answer(ms, established(40_001));
+    assert.equal(changes(), 'null@1 established@1002');
+  });
+
+  it('takes no jump of a skewed clock for a flap', () => {
+    const { table, answer, changes } = follow(isisd, adjacency('9s'));
+    table.isSkewed = true;
+    for (const ms of [9000, 9001]) answer(ms, adjacency('1s'));
+    assert.equal(changes(), '');
+  });
+
+  it('has missed something when a session that is up comes up', () => {
+    const { line, answer, changes } = follow(bfdd, bfdPeer(0));
+    line(300, 'state-change: [mhop:no peer:10.0.0.2 vrf:default] init -> up');
+    answer(301, bfdPeer(0));
+    assert.equal(changes(), 'null@1 up@302');
+  });
+
+  it('goes on with the log of a daemon that wakes up', () => {
+    const { table, line, answer, changes, heard } = follow(ospfd, full());
+    table.onSilence(1000e6);
+    line(9000, nsm('Full', 'Deleted'));
+    answer(9001, '{}');
+    assert.equal(changes(), 'null@1000 empty@9000');
+    assert.deepEqual([heard.detected.length, heard.gaps], [1, 0]);
+  });
+
+  it('does not date a late answer back to its question', () => {
+    const { table, changes } = follow(ospfd, full());
+    table.onAsked(1000e6);
+    table.onSilence(1000e6);
+    table.onAnswer(full(), 9000e6);
+    assert.equal(changes(), 'null@1000 full@9000');
+  });
+
+  it('blames the end of bgpd for its last sessions, and not for those of its successor', () => {
+    const { table, line, answer, heard } = follow(bgpd, established(179));
+    line(100, 'Terminating on signal');
+    for (const ms of [101, 201]) {
+      line(ms, 'eth1 went from Established to Clearing');
+      table.onDown((ms + 1) * 1e6);
+      line(ms + 2, 'eth1 went from OpenConfirm to Established');
+      answer(ms + 3, established(179));
+    }
+    assert.deepEqual(
+      heard.detected.filter((what) => what.includes('down')),
+      ['session with eth1 went down: the daemon is ending', 'session with eth1 went down'],
+    );
+  });
+
+  it('reads an IS-IS neighbour with a long name', () => {
+    const name = 'frankfurt-core-router-02';
+    const rows = isisd.table.parse(adjacency('1s', name) + adjacency('1s'));
+    assert.deepEqual(rows.map(isisd.table.nameOf), [
+      `neighbour ${name} on eth1`,
+      'neighbour r2 on eth1',
+    ]);
+  });
+
   it('tells a flap that no answer shows', () => {
     const { line, answer, changes } = follow(ospfd, full());
     line(100, nsm('Full', 'ExStart'));
@@ -93,8 +202,7 @@ describe('NeighborHistory', () => {
   });
 
   it('knows nothing of an answer that it cannot read, nor between lines that name no neighbour', () => {
-    const up =
-      'Area a:\n r2                  eth1        3  Up            29       2020.2020.2020\n';
+    const up = adjacency('1m5s');
     const { line, answer, changes } = follow(isisd, up);
     line(100, 'ISIS-Adj (a): Adjacency state change 2->3: holding time expired');
     line(300, 'ISIS-Adj (a): Adjacency state change 1->2: unspecified');

@@ -29,6 +29,35 @@ describe('BfdReducer', () => {
     assert.deepEqual(board.history('fast.flaps["r2","r1"]'), [[0, 1], [1, 2], [0, 3]]); // prettier-ignore
   });
 
+  it('takes back what was true while a router was silent, and keeps what was false', () => {
+    reducer.onAnswer('r2', [session('10.0.12.1', { state: 'down' })], 4 * S);
+    reducer.onAnswer('r1', null, 5 * S, 2 * S);
+    assert.deepEqual(board.history('fast.up').slice(-2), [[null, 2], [false, 4]]); // prettier-ignore
+    assert.deepEqual(board.history('fast.sessions').at(-1), [null, 2]);
+  });
+
+  it('knows the flaps after silence, but not after a gap', () => {
+    const flapsAfter = (seconds) => {
+      reducer.onAnswer('r2', null, seconds * S);
+      reducer.onAnswer('r2', [session('10.0.12.1')], (seconds + 1) * S);
+      return board.get('fast.flaps["r2","r1"]');
+    };
+    assert.equal(flapsAfter(2), 0);
+    reducer.onGap('r2');
+    assert.deepEqual([flapsAfter(4), flapsAfter(6)], [null, null]);
+  });
+
+  for (const [answer, expected] of [
+    ['down', 'daemon-down'],
+    [[session('10.0.12.1', { state: 'admin-down' })], 'admin-down'],
+    [[], null],
+  ]) {
+    it(`has the diagnostic ${expected} where the daemon gives none`, () => {
+      reducer.onAnswer('r2', answer, 2 * S);
+      assert.equal(board.get('fast.diagnostic["r2","r1"]'), expected);
+    });
+  }
+
   it('misses a session that its daemon has removed, until another takes its place', () => {
     reducer.onAnswer('r1', [session('10.0.12.2')], 2 * S);
     assert.deepEqual(whole(), [1, false]);

@@ -85,6 +85,18 @@ describe('BgpReducer', () => {
     assert.equal(board.get('core.state["r1","r2"]'), 'established');
   });
 
+  it("counts the flaps of a gap by the daemon's counter", () => {
+    const { board, core } = start();
+    core.onAnswer('r1', R1, 1 * S);
+    core.onGap('r1');
+    core.onAnswer(
+      'r1',
+      R1.map((row) => ({ ...row, drops: 2 })),
+      2 * S,
+    );
+    assert.equal(board.get('core.flaps["r1","r2"]'), 2);
+  });
+
   it('finds the neighbour at the far end of an interface, and the nearer one of two', () => {
     const { board, core } = start();
     core.onAnswer('r1', answer({ eth2: ['Idle'] }), 1 * S);

@@ -85,7 +85,14 @@ describe('parseOspf6Neighbors', () => {
 
   it('reads the router, our interface and the state', () => {
     assert.deepEqual(parseOspf6Neighbors(answer('Full')), [
-      { routerId: '2.2.2.2', address: '', interface: 'eth1', localAddress: '', state: 'full' },
+      {
+        routerId: '2.2.2.2',
+        address: '',
+        interface: 'eth1',
+        localAddress: '',
+        state: 'full',
+        uptimeNs: 5e9,
+      },
     ]);
     assert.equal(parseOspf6Neighbors(answer('Twoway'))?.[0]?.state, 'two-way');
   });

@@ -100,6 +100,15 @@ describe('OspfReducer', () => {
     assert.deepEqual(board.history('core.state["r2","r1"]'), [['loading', 1.1], ['full', 2.1]]); // prettier-ignore
   });
 
+  it('is unknown from when a router fell silent until another has lost it', () => {
+    const { board, core } = start();
+    core.onAnswer('r1', [r1Sees('full')], 1 * S);
+    core.onAnswer('r2', [r2Sees('full')], 1 * S);
+    core.onAnswer('r2', [], 4 * S);
+    core.onAnswer('r1', null, 5 * S, 2 * S);
+    assert.deepEqual(board.history('core.full').slice(-2), [[null, 2], [false, 4]]); // prettier-ignore
+  });
+
   it('counts two links between two routers as two', () => {
     const { board, core } = start();
     core.onAnswer('r1', [r1Sees('full'), r1Sees('full', 13)], 1 * S);

@@ -1,0 +1,28 @@
+import type { StampConverter } from '../../host/clock.ts';
+import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../record/routing-events.ts';
+import type { Answer } from './daemon-session.ts';
+import type { NeighborRow } from './dialect.ts';
+
+/** What the follower of one routing daemon gets from the client of the run. */
+export interface DaemonContext {
+  readonly stamps: StampConverter;
+  /** false in a lab that outlives the run, where debugs would stay on */
+  readonly mayDebug: boolean;
+  now(): number;
+  /** Under the fault clock-skew the daemon's wall clock is wrong. */
+  isSkewed(): boolean;
+  emit(event: RoutingStep | RoutingTimers): void;
+  onTable(
+    protocol: RoutingProtocol,
+    table: Answer<readonly NeighborRow[]>,
+    sinceNs: number,
+    isGap: boolean,
+  ): void;
+  /** A change was not logged: somebody may have turned off the debugs of the node. */
+  onUnexplained(): void;
+  /** Its log cannot be relied on, so changes are only sure to be found by the next poll. */
+  onUnlogged(protocol: RoutingProtocol, why: string): void;
+}
+
+/** The daemon went away in the middle of a conversation. */
+export class Disconnected extends Error {}

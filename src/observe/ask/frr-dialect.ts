@@ -1,0 +1,33 @@
+import type { RoutingProtocol } from '../../record/routing-events.ts';
+import {
+  MS,
+  textTimer,
+  type NeighborRow,
+  type StepRule,
+  type TableDialect,
+  type TimerRule,
+} from './dialect.ts';
+
+/** How one daemon of FRR is made to talk, and what its words mean. */
+export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
+  readonly daemon: string;
+  readonly protocol: RoutingProtocol;
+  /** absent: it has no neighbours */
+  readonly table?: TableDialect<Row>;
+  /** These write a line for each route or LSA, so they stay off until the lab has come up. */
+  readonly stepDebugs: readonly string[];
+  readonly steps: readonly StepRule[];
+  /** by the command whose answer has them */
+  readonly timers: Readonly<Record<string, readonly TimerRule[]>>;
+}
+
+/** How long a queue of `show work-queues` waits for more work before it runs. */
+export function queueTimer(name: string, queue: string): TimerRule {
+  return textTimer(name, new RegExp(`^. +\\d+ +(\\d+)(?: +\\d+){6} ${queue}`, 'gm'), MS);
+}
+
+/** Dialects are tested with FRR 8.4 and 10.3, and trusted for the releases between. */
+export function isKnownRelease(version: string): boolean {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  return (major === 8 && minor >= 4) || major === 9 || (major === 10 && minor <= 3);
+}
