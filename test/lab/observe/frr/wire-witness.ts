@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { RESOLUTION } from './frr-run.ts';
 
 /** What the frames at a router's interface say of its neighbour. All are times, in seconds. */
 interface Evidence {
@@ -18,6 +17,9 @@ const THREE_WAY = { up: 0, down: 2 };
 
 /** Seconds, as in r1.conf and r2.conf. */
 const HOLD = { ospf: 4, isis: 3, bgp: 9 };
+
+/** Seconds that a daemon may take to act on a frame: bgpd has taken 11 ms. The log files hold the times to the resolution. */
+const REACTION = 0.05;
 
 const times = (frames) => frames.map(({ at }) => at);
 const received = (frames) => frames.filter(({ isInbound }) => isInbound);
@@ -56,13 +58,13 @@ function ospf(frames): Evidence {
   );
   // ospfd restarts the dead timer on more packets than hellos
   const silences = [hellos, frames].flatMap((alive) =>
-    expiries(received(alive), HOLD.ospf, -RESOLUTION),
+    expiries(received(alive), HOLD.ospf, -REACTION),
   );
   return {
     mayRise: up,
     mayFall: [...silences, ...times(received(oneWay)), ...starts],
     up,
-    down: [...expiries(received(frames), HOLD.ospf, RESOLUTION), ...times(oneWay), ...starts],
+    down: [...expiries(received(frames), HOLD.ospf, REACTION), ...times(oneWay), ...starts],
   };
 }
 
@@ -71,10 +73,10 @@ function isis(frames): Evidence {
   const [ours, theirs] = [sent(frames), received(frames)];
   return {
     mayRise: times(theirs.filter(({ threeWay }) => threeWay !== THREE_WAY.down)),
-    mayFall: expiries(theirs, HOLD.isis, -RESOLUTION),
+    mayFall: expiries(theirs, HOLD.isis, -REACTION),
     up: times(ours.filter(({ threeWay }) => threeWay === THREE_WAY.up)),
     down: [
-      ...expiries(theirs, HOLD.isis, RESOLUTION),
+      ...expiries(theirs, HOLD.isis, REACTION),
       ...times(ours.filter(({ threeWay }) => threeWay === THREE_WAY.down)),
     ],
   };
@@ -90,12 +92,12 @@ function bgp(frames): Evidence {
   return {
     mayRise: opened.flatMap((each) => times(ofType(each, BGP.keepalive).slice(0, 1))),
     mayFall: [
-      ...connections.flatMap((each) => expiries(each, HOLD.bgp, -RESOLUTION)),
+      ...connections.flatMap((each) => expiries(each, HOLD.bgp, -REACTION)),
       ...times(ofType(frames, BGP.notification)),
       ...times(received(frames).filter(({ closes }) => closes)),
     ],
     up: [],
-    down: expiries(messages, HOLD.bgp, RESOLUTION),
+    down: expiries(messages, HOLD.bgp, REACTION),
   };
 }
 
@@ -110,7 +112,7 @@ export function assertOnWire(edges, frames, { protocol, end, isInRun }): void {
   const { mayRise, mayFall, up, down } = EVIDENCE[protocol](
     frames.filter((frame) => frame.protocol === protocol && frame.end === end),
   );
-  const isNear = (a, b) => Math.abs(a - b) <= RESOLUTION;
+  const isNear = (a, b) => Math.abs(a - b) <= REACTION;
   const text = (isUp, at) => `${protocol} at ${end}: ${isUp ? 'up' : 'down'} at ${at} s`;
   for (const { at, isUp } of edges) {
     const hasCause = (isUp ? mayRise : mayFall).some((cause) => isNear(cause, at));
