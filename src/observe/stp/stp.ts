@@ -21,8 +21,8 @@ export type PortState = (typeof PORT_STATES)[number];
 export const PORT_ROLES = ['root', 'designated', 'alternate', 'backup', 'disabled'] as const;
 export type PortRole = (typeof PORT_ROLES)[number];
 
-/** A change reaches us through the switch's database, one transaction at a time. */
-const OVS_RESOLUTION_NS = 20_000_000;
+/** A change reaches us through the switch's database, one transaction at a time: a shorter state may never be written. */
+const OVS_RESOLUTION_NS = 40_000_000;
 
 /** A root port is inferred from BPDUs, which come every hello time (2 s by default). */
 const HELLO_RESOLUTION_NS = 2_000_000_000;

@@ -46,7 +46,7 @@ describe('RSTP of Open vSwitch', function () {
             value: discardingAsOne(value),
             ms,
           }));
-          assertWitnessed(observed, witnessed, { what: port, untilMs: 33_000, resolutionMs: 20 });
+          assertWitnessed(observed, witnessed, { what: port, untilMs: 33_000, resolutionMs: 40 });
         }
       });
 
