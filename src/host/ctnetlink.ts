@@ -1,7 +1,7 @@
 import { subscribe } from './netlink-events.ts';
 import { NETLINK_FAMILY, withNetlink } from './netlink-socket.ts';
 import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './netlink.ts';
-import { ipv6Text } from './rtnetlink-address.ts';
+import { addressText } from './rtnetlink-address.ts';
 
 /**
  * Tracked connections of the network namespace that the thread is in: linux/netfilter/nfnetlink_conntrack.h. Numbers are in
@@ -87,8 +87,8 @@ export function decodeConnection({ type, port, body }: NetlinkMessage): Connecti
 
 function sourceOf(tuple: Buffer | undefined): string {
   const addresses = child(tuple, CTA_TUPLE_IP);
-  const ipv6 = child(addresses, CTA_IP.V6_SRC);
-  return ipv6 === undefined ? (child(addresses, CTA_IP.V4_SRC)?.join('.') ?? '') : ipv6Text(ipv6);
+  const source = child(addresses, CTA_IP.V6_SRC) ?? child(addresses, CTA_IP.V4_SRC);
+  return source === undefined ? '' : addressText(source);
 }
 
 function child(parent: Buffer | undefined, type: number): Buffer | undefined {

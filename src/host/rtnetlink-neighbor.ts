@@ -2,7 +2,7 @@ import { macText } from '../mac-address.ts';
 import { subscribe } from './netlink-events.ts';
 import { NETLINK_FAMILY, withNetlink } from './netlink-socket.ts';
 import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './netlink.ts';
-import { ipv6Text } from './rtnetlink-address.ts';
+import { addressText } from './rtnetlink-address.ts';
 import { AF } from './socket.ts';
 
 /** Neighbour caches (ARP, IPv6 neighbour discovery) and MAC tables of bridges: rtnetlink(7), linux/neighbour.h. */
@@ -71,6 +71,5 @@ export function decodeNeighbor({ type, body }: NetlinkMessage): readonly Neighbo
 }
 
 function addressOf(family: number, bytes: Buffer = Buffer.alloc(0)): string | null {
-  if (family === AF.BRIDGE) return null;
-  return family === AF.INET6 ? ipv6Text(bytes) : bytes.join('.');
+  return family === AF.BRIDGE ? null : addressText(bytes);
 }

@@ -22,6 +22,10 @@ export interface LinkSeen {
   readonly vlan?: number | null;
 }
 
+export function isUp(link: LinkSeen | undefined): boolean {
+  return link !== undefined && !link.gone && link.adminUp && link.carrier;
+}
+
 export interface AddressSeen {
   readonly tNs: number;
   readonly node: string;

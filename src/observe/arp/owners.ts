@@ -1,4 +1,4 @@
-import type { AddressSeen, LinkSeen } from '../seen.ts';
+import { isUp, type AddressSeen, type LinkSeen } from '../seen.ts';
 
 /** Which nodes really have an IP address, and whose each MAC address is. */
 export class Owners {
@@ -32,7 +32,7 @@ export class Owners {
   /** The nodes that have the address on an interface that is up with carrier. */
   holders(): ReadonlySet<string> {
     const links = [...this.#having.values()].flatMap((end) => this.#links.get(end) ?? []);
-    return new Set(links.filter((link) => link.adminUp && link.carrier).map(({ node }) => node));
+    return new Set(links.filter(isUp).map(({ node }) => node));
   }
 
   /** The nodes that have a MAC address now: several, where it is a virtual one. */

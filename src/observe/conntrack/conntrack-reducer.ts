@@ -1,3 +1,4 @@
+import { hostOf } from '../../ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { inOrder, type AddressSeen, type SetSignal } from '../seen.ts';
 import { instance } from '../signal-path.ts';
@@ -46,7 +47,7 @@ export class ConntrackReducer implements TableReducer<ConnectionSeen> {
   }
 
   onAddress({ node, address }: AddressSeen): void {
-    this.#tables.get(node)?.addresses.add(address.replace(/\/.*/, ''));
+    this.#tables.get(node)?.addresses.add(hostOf(address));
   }
 
   /** One of the pair counts no packets: nobody knows which sessions it carries. */

@@ -5,7 +5,7 @@ import { directionKey } from '../../want/direction-state.ts';
 import type { WireDirection } from '../../want/want.ts';
 import { bridgeNames, lansOfLinks } from '../lab-view.ts';
 import { Places } from '../places.ts';
-import type { AddressSeen, LinkSeen } from '../seen.ts';
+import { isUp, type AddressSeen, type LinkSeen } from '../seen.ts';
 
 /** Who has the address of a next hop, and which of them a frame gets to. null: nobody can say. */
 export type NextNode = {
@@ -117,10 +117,6 @@ export class NextNodes {
     }
     return reached;
   }
-}
-
-function isUp(link: LinkSeen | undefined): boolean {
-  return link !== undefined && !link.gone && link.adminUp && link.carrier;
 }
 
 function keep(held: Map<string, readonly AddressSeen[]>, key: string, seen: AddressSeen): void {

@@ -1,8 +1,7 @@
 import type { SignalHistories } from '../../check/signal-history.ts';
-import type { Span } from '../../check/truth.ts';
+import { spansWhere, stretchesOfSignal, totalNs, type Span } from '../../check/truth.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { probeKind } from '../../probe/registry.ts';
-import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { fewSteps, laneSteps } from './lanes.ts';
 import type { PageMatrix } from './page-data.ts';
 
@@ -17,21 +16,14 @@ export function matricesOf(plan: Plan, histories: SignalHistories, span: Span): 
     const pairs = signals.map(({ from, to, signal }) => {
       const history = histories.get(signal);
       const steps = history === undefined ? [] : laneSteps(history, span);
+      const cuts = spansWhere(stretchesOfSignal(signal, histories, span), (is) => is === false);
       return {
         from,
         to,
         steps: fewSteps(steps, span, MOST_STEPS / signals.length),
-        cutMs: falseForMs(steps, span),
+        cutMs: Math.round(totalNs(cuts) / 1e6),
       };
     });
     return [{ probe: id, pairs }];
   });
-}
-
-function falseForMs(steps: readonly SignalValue[], span: Span): number {
-  let sumMs = 0;
-  for (let i = 0; i < steps.length; i += 2) {
-    if (steps[i + 1] === false) sumMs += Number(steps[i + 2] ?? span.toNs / 1e6) - Number(steps[i]);
-  }
-  return Math.round(sumMs);
 }
