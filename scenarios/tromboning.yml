@@ -19,12 +19,10 @@ params:
     about: 'whether the firewalls tell each other of their connections'
   liberal: { default: 0, min: 0, max: 1, about: '1: the firewalls do not check TCP windows' }
   front:
-    {
-      default: 5ms,
-      min: 1ms,
-      max: 100ms,
-      about: 'one-way delay between the sites, for clients and conntrackd',
-    }
+    default: 5ms
+    min: 1ms
+    max: 100ms
+    about: one-way delay between the sites, for clients and conntrackd
   back: { default: 6ms, min: 1ms, max: 100ms, about: 'the same in the VLAN of the server' }
 
 observe:
@@ -37,7 +35,8 @@ probes:
   web: { tcp: { from: client, to: server, rate: 2/s, timeout: 3s } }
 
 ready:
-  { hold: 1s, that: ['gateway.owner["client"] == fw-a', ping.ok, web.ok, session.session == open] }
+  hold: 1s
+  that: ['gateway.owner["client"] == fw-a', ping.ok, web.ok, session.session == open]
 
 timeline:
   - id: distance

@@ -55,7 +55,7 @@ export const dns: ProbeKind<DnsParams> = {
     ...requestShape({ rate: 1, timeout: 1e9 }),
   }),
   example:
-    'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100, cache: ttl, sites: { b: 10.2.0.10 } } }',
+    'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100, cache: ttl } }',
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const share = { valueType: 'ratio', unit: '%', resolutionNs } as const;
