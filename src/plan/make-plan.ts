@@ -1,5 +1,6 @@
 import { ChaosError } from '../errors.ts';
 import type { Topology } from '../lab/topology.ts';
+import type { KnownSignal } from '../scenario/expression/scope.ts';
 import { refuseNotYet } from '../scenario/not-yet.ts';
 import { resolveParams, type SetParams } from '../scenario/params.ts';
 import { guardSignals } from '../observe/signals.ts';

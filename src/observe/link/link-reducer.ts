@@ -1,6 +1,6 @@
 import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import { watchedLinks, type LinkParams } from './link.ts';
-import { inOrder, type LinkSeen, type SetSignal } from '../seen.ts';
+import { inOrder, isUp, type LinkSeen, type SetSignal } from '../seen.ts';
 import { instance } from '../signal-path.ts';
 
 /** Link reports in, `<id>.carrier[..]`, `<id>.up[..]` and `<id>.up` out. What was never reported stays unknown. */
@@ -24,7 +24,7 @@ export class LinkReducer {
     const end = `${seen.node}:${seen.interface}`;
     const link = this.#linkOf.get(end);
     if (link === undefined) return;
-    const carrier = !seen.gone && seen.adminUp && seen.carrier;
+    const carrier = isUp(seen);
     const before = this.#carrier.get(end);
     if (before === carrier) return;
     if (!carrier) this.#down += 1;

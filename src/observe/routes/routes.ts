@@ -91,8 +91,8 @@ export const routes: ObserverKind<RoutesParams> = {
         at: { type: 'node', node },
         as: {
           'no-route': { say: 'no route', look: 'wait' },
-          'black-hole': { say: 'black hole', look: 'bad' },
-          loop: { say: 'loop', look: 'bad' },
+          'black-hole': { say: 'into black hole', look: 'bad' },
+          loop: { say: 'into a loop', look: 'bad' },
         },
       })),
     ),

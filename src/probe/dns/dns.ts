@@ -54,8 +54,7 @@ export const dns: ProbeKind<DnsParams> = {
       .describe('addresses that the name may have, by names of yours: each has a signal `share`'),
     ...requestShape({ rate: 1, timeout: 1e9 }),
   }),
-  example:
-    'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100, cache: ttl } }',
+  example: 'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100 } }',
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const share = { valueType: 'ratio', unit: '%', resolutionNs } as const;

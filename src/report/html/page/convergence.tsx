@@ -71,7 +71,7 @@ function EventTable(event: ReportConvergenceEvent) {
       <table>
         <thead>
           <tr>
-            <th scope="col">{eventText(event)}</th>
+            <th scope="col">{glued(eventText(event))}</th>
             {['Loss of connectivity', 'First route', 'Full convergence', 'Phases'].map((title) => (
               <th scope="col" key={title}>
                 {title}
