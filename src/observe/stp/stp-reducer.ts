@@ -4,6 +4,7 @@ import type { Frame, FrameBody } from '../decode/frame.ts';
 import { wireEnds, type WireEnds } from '../lab-view.ts';
 import { REPORT_DELAY_NS } from '../lateness.ts';
 import { Places, type Place } from '../places.ts';
+import { JointSignal } from '../joint-signal.ts';
 import { inOrder, type LinkSeen, type SetSignal } from '../seen.ts';
 import { instance } from '../signal-path.ts';
 import { DISABLED_PORT, UNKNOWN_PORT, type OvsSeen } from './ovs-tables.ts';
@@ -49,6 +50,7 @@ const WITHOUT_POWER: OvsSeen = { ports: new Map(), bridges: [] };
 export class StpReducer {
   readonly #id: string;
   readonly #set: SetSignal;
+  readonly #whole: Readonly<Record<'forwarding' | 'changing' | 'roots' | 'root', JointSignal>>;
   /** port states by bridge */
   readonly #states: ReadonlyMap<string, Map<string, PortState | null>>;
   readonly #places: Places;
@@ -67,6 +69,13 @@ export class StpReducer {
   constructor(id: string, params: StpParams, topology: Topology, set: SetSignal) {
     this.#id = id;
     this.#set = inOrder(set);
+    const joint = (name: string): JointSignal => new JointSignal(`${id}.${name}`, set);
+    this.#whole = {
+      forwarding: joint('forwarding'),
+      changing: joint('changing'),
+      roots: joint('roots'),
+      root: joint('root'),
+    };
     this.#places = new Places(withOvsAsBridges(topology));
     this.#vlan = params.vlan;
     this.#states = new Map(
@@ -123,6 +132,8 @@ export class StpReducer {
     own.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
     const rootPort = seen === null || own.rootIds === null ? null : rootPortOf(seen, states);
     this.#set(rootPortPath(this.#id, node), rootPort, atNs, sinceNs);
+    if (seen === null)
+      for (const signal of Object.values(this.#whole)) signal.retract(atNs, sinceNs);
     this.#setCounts(atNs, sinceNs);
     this.#setRoots(atNs, sinceNs);
   }
@@ -243,7 +254,7 @@ export class StpReducer {
     for (const { forget } of over) forget();
   }
 
-  #setCounts(atNs: number, sinceNs?: number): void {
+  #setCounts(atNs: number, sinceNs: number = atNs): void {
     const statesOf = (node: string): (PortState | null)[] => [
       ...(this.#states.get(node)?.values() ?? []),
     ];
@@ -252,8 +263,8 @@ export class StpReducer {
     const states = [...this.#states.keys()].flatMap(statesOf);
     const count = (...of: readonly PortState[]): number | null =>
       isKnown ? states.filter((each) => each !== null && of.includes(each)).length : null;
-    this.#set(`${this.#id}.forwarding`, count('forwarding'), atNs, sinceNs);
-    this.#set(`${this.#id}.changing`, count('listening', 'learning'), atNs, sinceNs);
+    this.#whole.forwarding.set(count('forwarding'), atNs, sinceNs);
+    this.#whole.changing.set(count('listening', 'learning'), atNs, sinceNs);
   }
 
   /** The roots that are believed in, for each tree that has any; null: a switch does not tell. */
@@ -277,18 +288,13 @@ export class StpReducer {
   }
 
   /** Of several trees: the most roots that one of them has, and the root where it is the same in all. */
-  #setRoots(atNs: number, sinceNs?: number): void {
+  #setRoots(atNs: number, sinceNs: number = atNs): void {
     const roots = this.#roots();
     const names = (roots ?? []).map(([root = '', ...more]) =>
       more.length > 0 ? 'several' : (this.#nodeOfMac.get(macOf(root)) ?? 'other'),
     );
-    this.#set(
-      `${this.#id}.roots`,
-      roots && Math.max(0, ...roots.map(({ size }) => size)),
-      atNs,
-      sinceNs,
-    );
-    this.#set(`${this.#id}.root`, roots?.length === 0 ? 'none' : same(names), atNs, sinceNs);
+    this.#whole.roots.set(roots && Math.max(0, ...roots.map(({ size }) => size)), atNs, sinceNs);
+    this.#whole.root.set(roots?.length === 0 ? 'none' : same(names), atNs, sinceNs);
     const bridges = [...this.#trees.values()].flatMap((tree) => [...tree.values()]);
     const flagged =
       this.#rapidChangeUntilNs !== null || bridges.some((bridge) => bridge.flagsChange);

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { StpReducer } from '../../../../src/observe/stp/stp-reducer.ts';
+import { stp } from '../../../../src/observe/stp/stp.ts';
+import { Board, lab, node, S } from '../two-site-lab.ts';
+
+describe('an Open vSwitch that stops answering', () => {
+  it('makes the tree unknown from then on, whatever another switch has said since', () => {
+    const switches = ['sw-a', 'sw-b'].map((name) => node(name, 'openvswitch'));
+    const topology = { ...lab, nodes: [...switches, ...lab.nodes.slice(2)] };
+    const params = stp.schema.parse({});
+    const board = new Board(stp.signals('tree', params, topology));
+    const reducer = new StpReducer('tree', params, topology, board.set);
+    const port = { state: 'forwarding', role: 'designated' };
+    const forwarding = (...names) => ({
+      bridges: [],
+      ports: new Map(names.map((name) => [name, port])),
+    });
+    reducer.onOvs('sw-a', forwarding('eth1'), 0);
+    reducer.onOvs('sw-b', forwarding('eth1'), 0);
+    reducer.onOvs('sw-b', forwarding('eth1', 'eth2'), 3 * S);
+    reducer.onOvs('sw-a', null, 4 * S, S);
+    assert.deepEqual(board.history('tree.forwarding').slice(-2), [[3, 3], [null, 1]]); // prettier-ignore
+  });
+});
