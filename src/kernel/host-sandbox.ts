@@ -28,7 +28,8 @@ export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
     });
   const { module, runDirectory, args } = options;
   const program = module.startsWith('/') ? module : join(distDirectory(), module);
-  const engine = [process.execPath, program, runDirectory, ...args];
+  // a burst of events grows the young generation of each thread to 32 MB otherwise
+  const engine = [process.execPath, '--max-semi-space-size=4', program, runDirectory, ...args];
   // the death signal is lost with a change of user, so nothing after it may change it outside of the namespaces
   const [starter, ...argv] = dieWithUs([...enter(options), ...engine]);
   const child = spawn(starter, argv, {
