@@ -29,7 +29,10 @@ describe('probe/matrix', () => {
   it('gives the report the time for which each pair was cut off', () => {
     const plan = { probes: [{ id: 'mesh', kind: 'matrix', params }] };
     const histories = new Map([
-      [pairs[0].signal, { fromNs: [-1e9, 1e9, 8e9], values: [false, true, false] }],
+      [
+        pairs[0].signal,
+        { name: pairs[0].signal, fromNs: [-1e9, 1e9, 8e9], values: [false, true, false] },
+      ],
     ]);
     const [drawn] = matricesOf(plan, histories, { fromNs: 0, toNs: 10e9 });
     assert.deepEqual(
