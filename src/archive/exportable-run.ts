@@ -1,13 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { readHostEvents } from '../check/read-log.ts';
 import { ChaosError } from '../errors.ts';
-import { ifThere } from '../host/absent.ts';
 import type { LabImages } from '../image/tree.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { readReplay } from '../runner/read/replay.ts';
 import { isWrittenTo } from '../runner/run-directory.ts';
-import { storedRunChange } from '../runner/stored-run-changes.ts';
+import { storedHostEvents, storedRunChange } from '../runner/stored-run-changes.ts';
 
 export interface ExportableRun {
   readonly run: RunFile;
@@ -31,8 +27,7 @@ export async function readExportableRun(directory: string): Promise<ExportableRu
   if (images === undefined || sources === undefined) {
     throw reject('the run does not record its images and input files');
   }
-  const hostText = ifThere('', () => readFileSync(join(directory, 'host.ndjson'), 'utf8'));
-  const { records } = readHostEvents(hostText);
+  const records = storedHostEvents(directory);
   const digest = records.find((event) => event.type === 'ended')?.events;
   const wasStopped = records.some(({ type }) => ['interrupt', 'killed', 'stall'].includes(type));
   if (wasStopped || typeof digest !== 'string') {

@@ -7,15 +7,15 @@ import type { Gap } from './signal-history.ts';
 const REPORT_PERIOD_NS = 1e9;
 
 /**
- * The periods at the end of an interrupted run for which probes had not reported yet. A loss shows only after the probe's
- * timeout, so the last value of a signal says nothing about them. A run that ends normally waits for these results.
+ * The periods for which probes had not reported yet when a run ended early. A loss shows only after the probe's timeout, so
+ * the last value of a signal says nothing about them. A run that ends normally waits for these results.
  */
 export function pendingResults(
   probes: readonly PlannedProbe[],
   events: readonly RunEvent[],
   { ready, reason, endNs }: RunTimes,
 ): readonly Gap[] {
-  if (!ready || reason !== 'interrupted') return [];
+  if (!ready || reason === 'completed') return [];
   if (events.some((event) => event.type === 'phase' && event.phase === 'settled')) return [];
   return probes.map(({ id, params }) => {
     const { timeout } = params as { readonly timeout?: unknown };

@@ -28,12 +28,13 @@ function stopLine(target: DebugTarget, { isReady }: HeldReplay): string {
 
 function faultLines({ steps, run }: HeldReplay): readonly string[] {
   if (steps.length === 0) return ['No fault is active.'];
-  return steps.map(({ id, isActive }) => {
+  return steps.map(({ id, isActive, row }) => {
     const step = run.plan.steps.find((planned) => planned.id === id);
     if (step?.act !== undefined) return `Running command "${id}": ${step.describe}`;
     const flaps = (step?.active.length ?? 0) > 1;
     const state = flaps ? ` (flapping has stopped, and it stays ${isActive ? 'on' : 'off'})` : '';
-    return `${isActive ? 'Active' : 'Inactive'} fault "${id}": ${step?.describe ?? ''}${state}`;
+    const trace = row === undefined ? '' : ` (the trace has stopped at row ${String(row)})`;
+    return `${isActive ? 'Active' : 'Inactive'} fault "${id}": ${step?.describe ?? ''}${state}${trace}`;
   });
 }
 

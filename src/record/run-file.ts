@@ -24,6 +24,8 @@ export interface RunSources {
   readonly lab: string;
   /** the files that the lab binds; absent: not readable */
   readonly files?: string;
+  /** the names of the executable files among them; absent in files of older versions */
+  readonly executables?: string;
   /** engine.json and the lab's date: with them, the same files and the same build, there is one result in the warp clock */
   readonly plan: string;
 }

@@ -7,7 +7,7 @@ import type { Span } from '../check/truth.ts';
 import { attachedLines } from '../plan/describe/describe-attached.ts';
 import type { LedgerAccount } from '../ledger/account.ts';
 import type { HostEvent, RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunFile, RunSources } from '../record/run-file.ts';
 import { answerOf } from './answer.ts';
 import { chainOf, spanOfInterest } from './chain/chain-of.ts';
 import { excerptAround } from './excerpt.ts';
@@ -124,7 +124,7 @@ function runFacts(run: RunFile, host: readonly HostEvent[], result: RunResult): 
       links: topology.links.length,
     },
     build: { ...run.build },
-    ...(run.sources !== undefined && { sources: { ...run.sources } }),
+    ...(run.sources !== undefined && { sources: reportedSources(run.sources) }),
     versions: { ...run.versions },
     git: run.git === null ? null : { ...run.git },
   };
@@ -285,4 +285,8 @@ function spanMs(span: Span | null): ReportSpan | null {
 
 function sureSpan({ fromNs, toNs }: Span): ReportSpan {
   return { fromMs: toMs(fromNs), toMs: toMs(toNs) };
+}
+
+function reportedSources({ scenario, lab, files, plan }: RunSources): Report['run']['sources'] {
+  return { scenario, lab, ...(files !== undefined && { files }), plan };
 }

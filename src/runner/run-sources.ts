@@ -1,5 +1,13 @@
 import { createHash, type Hash } from 'node:crypto';
-import { closeSync, openSync, readdirSync, readlinkSync, readSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { ifThere } from '../host/absent.ts';
 import { engineFileText } from '../record/engine-file.ts';
@@ -11,15 +19,16 @@ import type { RunFile, RunSources } from '../record/run-file.ts';
  */
 export function runSources(run: RunFile, lab: string): RunSources {
   const files = createHash('sha256');
+  const executables = createHash('sha256');
   // a copy may be closed to its owner, as what it was made of is
   const isRead = ifThere(false, () => {
-    addDirectory(files, lab);
+    addDirectory({ files, executables }, lab, '');
     return true;
   });
   return {
     scenario: digestOf(run.scenarioText),
     lab: digestOf(run.labText),
-    ...(isRead && { files: short(files) }),
+    ...(isRead && { files: short(files), executables: short(executables) }),
     plan: digestOf(engineFileText(run) + (run.labDate ?? '')),
   };
 }
@@ -32,15 +41,25 @@ function short(hash: Hash): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-function addDirectory(hash: Hash, path: string): void {
-  const entries = readdirSync(path, { withFileTypes: true });
+/** Like Git, this looks only at the owner's execute bit, because the other bits change with the umask of a copy. */
+function addDirectory(
+  hashes: { readonly files: Hash; readonly executables: Hash },
+  lab: string,
+  directory: string,
+): void {
+  const { files, executables } = hashes;
+  const entries = readdirSync(join(lab, directory), { withFileTypes: true });
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const below = join(path, entry.name);
-    hash.update(`${entry.name}\0`);
-    if (entry.isDirectory()) addDirectory(hash, below);
-    else if (entry.isSymbolicLink()) hash.update(readlinkSync(below));
-    else if (entry.isFile()) addFile(hash, below);
-    hash.update('\0');
+    const name = join(directory, entry.name);
+    const path = join(lab, name);
+    files.update(`${entry.name}\0`);
+    if (entry.isDirectory()) addDirectory(hashes, lab, name);
+    else if (entry.isSymbolicLink()) files.update(readlinkSync(path));
+    else if (entry.isFile()) {
+      addFile(files, path);
+      if ((statSync(path).mode & constants.S_IXUSR) !== 0) executables.update(`${name}\0`);
+    }
+    files.update('\0');
   }
 }
 

@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { readHostEvents } from '../check/read-log.ts';
 import { ifThere } from '../host/absent.ts';
+import type { HostEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { eventsFileOf, isCompressed } from './read-log-file.ts';
 import { runSources } from './run-sources.ts';
@@ -18,15 +19,23 @@ export async function storedRunChange(
   if (run.sources === undefined) return undefined;
   const now = runSources(run, join(directory, 'lab'));
   if (now.files !== run.sources.files) return 'the files in its directory lab/ have changed';
+  if (run.sources.executables !== undefined && now.executables !== run.sources.executables) {
+    return 'the execute permissions in its directory lab/ have changed (zip files and CI artifacts drop them)';
+  }
   if (now.plan !== run.sources.plan)
     return 'its run.json has changed, or another version of chaos wrote it';
   return undefined;
 }
 
+/** The events of host.ndjson. A missing file has none. */
+export function storedHostEvents(directory: string): readonly HostEvent[] {
+  const text = ifThere('', () => readFileSync(join(directory, 'host.ndjson'), 'utf8'));
+  return readHostEvents(text).records;
+}
+
 /** False for a run that ended without recording a digest. */
 export async function hasChangedLog(directory: string): Promise<boolean> {
-  const hostText = ifThere('', () => readFileSync(join(directory, 'host.ndjson'), 'utf8'));
-  const recorded = readHostEvents(hostText).records.find((event) => event.type === 'ended')?.events;
+  const recorded = storedHostEvents(directory).find((event) => event.type === 'ended')?.events;
   return typeof recorded === 'string' && (await eventsDigest(directory)) !== recorded;
 }
 

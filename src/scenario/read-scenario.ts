@@ -1,4 +1,4 @@
-import { rejectComposeFile } from './compose-file.ts';
+import { rejectForeignFile } from './foreign-file.ts';
 import { Problems } from './problems.ts';
 import { checkRules } from './rules.ts';
 import { scenarioSchema } from './schema.ts';
@@ -25,7 +25,7 @@ export type ScenarioLab =
 
 /** @throws ChaosError 'invalid' with every problem and its position */
 export function readScenario(text: string, file: string): Scenario {
-  rejectComposeFile(text, file);
+  rejectForeignFile(text, file);
   const document = readYaml(text, file);
   const problems = new Problems(document);
   refuseLabFile(problems);

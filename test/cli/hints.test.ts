@@ -85,6 +85,13 @@ describe('hints for new users', () => {
     }
   });
 
+  it('recognizes a Chaos Mesh experiment', async () => {
+    const manifest =
+      'apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nspec: { action: delay }\n';
+    writeFileSync(at('mesh.yml'), manifest);
+    assert.match(await errorOf('run', 'mesh.yml'), /^mesh\.yml:1:1: this is a Kubernetes manifest/);
+  });
+
   it('does not take a scenario with a stray services key for a Compose file', async () => {
     await initWith('two-nodes.yml', 'probes:', 'services: { a: {} }\nprobes:');
     assert.match(await errorOf('validate', 'two-nodes.yml'), /unknown key 'services'/);

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { groupBy } from '../../group-by.ts';
-import { rejectComposeFile } from '../../scenario/compose-file.ts';
+import { rejectForeignFile } from '../../scenario/foreign-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { endpointName, isBridge } from '../topology.ts';
 import type { NotHonoured, Topology, TopologyLink, TopologyNode } from '../topology.ts';
@@ -131,7 +131,7 @@ function openLab(
   file: string,
   options: Pick<ReadTopologyOptions, 'environment' | 'variables'>,
 ): LabFile {
-  rejectComposeFile(text, file);
+  rejectForeignFile(text, file);
   const lab = LabFile.read(text, file, options);
   if (!isMap(lab.valueAt([]))) {
     lab.complain([], { message: 'a lab file is a map', expected: 'name: … and topology: …' });

@@ -1,9 +1,9 @@
 import { textOfNs } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
+import { parseTimeReference } from '../../plan/time-text.ts';
 import type { RunEvent } from '../../record/events.ts';
 import type { ReportCheck } from '../../report/report.ts';
 import { nearName } from '../../scenario/near-name.ts';
-import { parseQuantity } from '../../scenario/units.ts';
 
 /** Where `chaos debug` stops a replay. */
 export interface Moment {
@@ -122,7 +122,7 @@ function lastActiveSpan(
 }
 
 function atTime(run: StoredRun, text: string): Moment {
-  const atNs = durationOf(text) ?? timeAfterStart(run, text);
+  const atNs = timeSinceReady(run, text);
   if (atNs === undefined) {
     const near = nearName(text, run.steps);
     throw new ChaosError('usage', `--at: "${text}" is neither a step nor a time since ready.`, {
@@ -140,10 +140,12 @@ function atTime(run: StoredRun, text: string): Moment {
 }
 
 /** `STEP+1s` counts from the moment when the step first started in the stored run. */
-function timeAfterStart(run: StoredRun, text: string): number | undefined {
-  const plus = text.lastIndexOf('+');
-  const [step, offsetNs] = [text.slice(0, plus).trim(), durationOf(text.slice(plus + 1).trim())];
-  if (plus < 0 || offsetNs === undefined || !run.steps.includes(step)) return undefined;
+function timeSinceReady(run: StoredRun, text: string): number | undefined {
+  const time = parseTimeReference(text);
+  if (time === undefined) return undefined;
+  const { step, offsetNs } = time;
+  if (step === undefined) return offsetNs;
+  if (!run.steps.includes(step)) return undefined;
   for (const event of run.events) {
     if (event.type === 'act' && event.step === step) return event.from + offsetNs;
     if (event.type === 'edge' && event.step === step) return event.t + offsetNs;
@@ -155,21 +157,6 @@ function neverStarted(run: StoredRun, step: string): ChaosError {
   return new ChaosError('usage', `--at: step "${step}" never started in this run.`, {
     hint: choices(run),
   });
-}
-
-/** Accepts the form of scenarios (4m50s) and the form of reports (1.272 s). */
-function durationOf(text: string): number | undefined {
-  try {
-    const compact = text
-      .replace(/^\+/u, '')
-      .replace(/ (?=\D)/u, '')
-      .replace('µ', 'u');
-    const { dimension, value } = parseQuantity(compact);
-    return dimension === 'duration' && value >= 0 ? value : undefined;
-  } catch (error) {
-    if (error instanceof ChaosError) return undefined;
-    throw error;
-  }
 }
 
 function choices({ events, steps }: StoredRun): string {

@@ -92,6 +92,11 @@ describe('the time of --pause-at', () => {
     assert.deepEqual(times, [20 * S, 21.5 * S, 20.2 * S, 120 * S]);
   });
 
+  it('accepts times as scenarios and reports write them', () => {
+    const times = ['4m50s', '1.272 s', 'cut+1m1s'].map((text) => pauseTimeNs([cut], text));
+    assert.deepEqual(times, [290 * S, 1.272 * S, 81 * S]);
+  });
+
   it('is unknown for any other text', () => {
     for (const text of ['', 'cat', 'cat+1s', 'cut+', 'cut+1', '-1s', '1constructor']) {
       assert.equal(pauseTimeNs([cut], text), undefined, text);

@@ -19,6 +19,17 @@ describe('probe signals at the end of a run', () => {
     assert.deepEqual(valuesOf(interrupted), [true, null, null]);
   });
 
+  for (const reason of ['lab-failed', 'stalled', 'bug']) {
+    it(`are unknown in the same period before a run ends as ${reason}`, () => {
+      assert.deepEqual(valuesOf({ ...interrupted, reason }), [true, null, null]);
+    });
+  }
+
+  it('are unknown in the same period before the last event of a killed run', () => {
+    const last = { t: 5e9, type: 'phase', phase: 'recovery' };
+    assert.deepEqual(valuesOf(last), [true, null, null]);
+  });
+
   it('stay known if the observation had ended before the interruption', () => {
     const settled = { t: 5e9, type: 'phase', phase: 'settled' };
     assert.deepEqual(valuesOf(settled, interrupted), [true, true, true]);

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { heldLines, momentText } from '../../../src/cli/debug-lines.ts';
+import { openSteps } from '../../../src/runner/debug/open-steps.ts';
 
 const built = { build: { kernel: 'k1', engine: 'e1', root: 'r1' }, versions: {} };
 const target = (moment, stored = {}) => ({
@@ -40,6 +41,21 @@ describe('the messages of chaos debug', () => {
       '  The build has changed since the stored run:',
       '  kernel: k0, now k1',
     ]);
+  });
+
+  it('names the row at which a trace has stopped', () => {
+    const edges = [
+      { edge: 'start' },
+      { edge: 'on' },
+      { edge: 'row', row: 2 },
+      { edge: 'row', row: 3 },
+    ];
+    const steps = openSteps(edges.map((edge) => ({ type: 'edge', step: 'lte', ...edge })));
+    const plan = { steps: [{ id: 'lte', describe: 'delay 40ms to 100ms', active: [{}] }] };
+    assert.equal(
+      heldLines(target(at4s), replay({ steps, run: { ...built, plan } }))[1],
+      'Active fault "lte": delay 40ms to 100ms (the trace has stopped at row 3)',
+    );
   });
 
   it('does not compare the events of a run on the real clock', () => {

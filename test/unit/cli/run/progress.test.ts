@@ -60,6 +60,20 @@ describe('a run as it goes on', () => {
     assert.equal(seen().filter((line) => line.startsWith('•')).length, 4);
   });
 
+  it('shows a held lab as paused, and shows the steps again when the hold ends', async () => {
+    const { io, seen } = fakeIo({ columns: 80, rows: 24 });
+    const redrawn = async () => {
+      await new Promise((resolve) => setTimeout(resolve, 300));
+      return seen().join('\n');
+    };
+    using progress = await startProgress(run, io, usual);
+    for (const message of until(440)) progress.message(message);
+    const withdraw = progress.offerResume(() => assert.fail('resumed without Enter'));
+    assert.match(await redrawn(), /^▸ {2}paused; the lab is still running$/m);
+    withdraw();
+    assert.match(await redrawn(), /^▸ {2}deaf/m);
+  });
+
   it('says nothing when it is to be quiet', async () => {
     const { io, said } = fakeIo();
     using progress = await startProgress(run, io, { ...usual, quiet: true });

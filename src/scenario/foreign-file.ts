@@ -1,0 +1,61 @@
+import { ChaosError } from '../errors.ts';
+import { isMap } from './is-map.ts';
+import { readYaml, type YamlDocument } from './yaml.ts';
+
+interface ForeignFormat {
+  /** The top-level key that marks the format. */
+  readonly key: string;
+  readonly matches: (value: unknown) => boolean;
+  readonly name: string;
+  readonly hint: string;
+}
+
+const FORMATS: readonly ForeignFormat[] = [
+  {
+    key: 'services',
+    matches: isMap,
+    // It cannot be converted: Compose has networks, but no point-to-point links for faults to act on.
+    name: 'a Docker Compose file',
+    hint: 'write each service as a node under topology.nodes, and connect the nodes under topology.links. For an example: chaos init',
+  },
+  {
+    key: 'apiVersion',
+    matches: (value) => typeof value === 'string',
+    name: 'a Kubernetes manifest (such as a Chaos Mesh or Litmus experiment)',
+    hint: 'chaos injects faults into its own labs, not into a cluster. For the available faults: chaos list faults. For an example: chaos init',
+  },
+];
+
+/**
+ * Rejects another tool's file with one message instead of an error for each key.
+ * @throws ChaosError 'invalid'
+ */
+export function rejectForeignFile(text: string, file: string): void {
+  const candidates = FORMATS.filter(({ key }) => new RegExp(`\\b${key}["']?\\s*:`, 'u').test(text));
+  const document = candidates.length > 0 ? readIfYaml(text, file) : undefined;
+  if (document === undefined || document.has(['topology']) || document.has(['lab'])) return;
+  const { value } = document;
+  const format = candidates.find(({ key, matches }) => isMap(value) && matches(value[key]));
+  if (format === undefined) return;
+  const problem = {
+    position: document.positionOf([format.key], 'key'),
+    message: `this is ${format.name}, which chaos cannot run`,
+    expected: "a containerlab topology, or a scenario that names one with 'lab: FILE'",
+    hint: format.hint,
+  };
+  throw new ChaosError('invalid', `a problem in ${file}`, { problems: [problem] });
+}
+
+/** A lab file can be a template that is not YAML yet. Its reader reports any syntax errors. */
+function readIfYaml(text: string, file: string): YamlDocument | undefined {
+  try {
+    // Compose has two YAML tags of its own. Spaces in their place keep all positions.
+    return readYaml(
+      text.replaceAll(/!(?:reset|override)\b/gu, (tag) => ' '.repeat(tag.length)),
+      file,
+    );
+  } catch (error) {
+    if (error instanceof ChaosError) return undefined;
+    throw error;
+  }
+}
