@@ -28,7 +28,11 @@ export type EngineMessage =
       readonly cause: HoldCause;
       readonly lab: string;
       readonly why: string;
+      /** for a run on a lab host, the end of a command that reaches the lab: ' --on lab' */
+      readonly on?: string;
     }
+  /** from the runner: the hold of `lab-open` has ended */
+  | { readonly type: 'lab-closed' }
   /** sends that were late in the real clock since the last beat */
   | { readonly type: 'late'; readonly count: number; readonly maxMs: number }
   /** real clock: the engine got no time for so long, until `labMs` since ready */

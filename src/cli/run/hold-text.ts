@@ -5,8 +5,9 @@ export function holdText({
   cause,
   lab,
   why,
+  on = '',
 }: Extract<EngineMessage, { type: 'lab-open' }>): string {
-  const shell = `   To enter a node from another terminal: chaos lab shell NODE --lab ${lab}`;
+  const shell = `   To enter a node from another terminal: chaos lab shell NODE --lab ${lab}${on}`;
   const lines =
     cause === 'pause'
       ? [

@@ -20,7 +20,6 @@ import { verboseProgress, type Shown } from './verbose-progress.ts';
 
 const HEARTBEAT_MS = 30_000;
 const REDRAW_MS = 250;
-const HELD = 'paused; the lab is still running';
 
 export interface ProgressOptions {
   readonly quiet: boolean;
@@ -44,21 +43,10 @@ export async function startProgress(
   const screen = await openScreen(io);
   if (verbose) screen.print(introduction(run));
   else screen.print(`${headLines(run).join('\n')}\n`);
-  let isHeld = false;
-  const shown = verbose ? verboseProgress(screen) : stepProgress(run, screen, nowMs, () => isHeld);
+  const shown = verbose ? verboseProgress(screen) : stepProgress(run, screen, nowMs);
   return {
     ...shown,
-    offerResume(resume) {
-      isHeld = true;
-      const withdraw = enter.offerResume(() => {
-        isHeld = false;
-        resume();
-      });
-      return () => {
-        isHeld = false;
-        withdraw();
-      };
-    },
+    offerResume: enter.offerResume,
     [Symbol.dispose]() {
       enter[Symbol.dispose]();
       shown[Symbol.dispose]();
@@ -92,22 +80,13 @@ function waitForEnter({ pauseAt }: RunFile): Pick<Progress, 'offerResume'> & Dis
 }
 
 /** A line for each step as it ends; in a terminal what goes on below them, elsewhere a sign of life now and then. */
-function stepProgress(
-  run: RunFile,
-  screen: Screen,
-  nowMs: () => number,
-  isHeld: () => boolean,
-): Shown {
+function stepProgress(run: RunFile, screen: Screen, nowMs: () => number): Shown {
   const story = new RunStory(run.plan);
   const wall = wallTimes(story, nowMs);
-  const draw = (): void =>
-    screen.draw(isHeld() ? [`▸  ${HELD}`] : liveLines(story, wall(), screen.columns));
+  const draw = (): void => screen.draw(liveLines(story, wall(), screen.columns));
   const beat = screen.isLive
     ? setInterval(draw, REDRAW_MS)
-    : setInterval(
-        () => screen.print(`   ... ${isHeld() ? HELD : howFar(story, wall())}`),
-        HEARTBEAT_MS,
-      );
+    : setInterval(() => screen.print(`   ... ${howFar(story, wall())}`), HEARTBEAT_MS);
   beat.unref();
   const print = (line: string): void => {
     screen.print(line);

@@ -31,6 +31,7 @@ export class RunStory {
   labMs: number | null = null;
   isReady = false;
   isRecovering = false;
+  isHeld = false;
 
   constructor(plan: Plan) {
     this.#plan = plan;
@@ -57,6 +58,8 @@ export class RunStory {
   follow(message: EngineMessage): void {
     if (message.type === 'progress') this.phase = message.text;
     if (message.type === 'beat') this.labMs = message.labMs;
+    if (message.type === 'lab-open') this.isHeld = true;
+    if (message.type === 'lab-closed') this.isHeld = false;
     if (message.type !== 'event') return;
     const { event, shown } = message;
     if (event.type === 'signal') this.signals.change(event, shown);

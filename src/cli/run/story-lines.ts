@@ -35,6 +35,7 @@ export function chapterLine(story: RunStory, step: Chapter, columns: number): st
 
 /** What goes on at this moment, what is still to come, and how far it is. */
 export function liveLines(story: RunStory, wallMs: WallTimes, columns: number): readonly string[] {
+  if (story.isHeld) return [clipped(`▸  ${howFar(story, wallMs)}`, columns)];
   const now = story.nowNs;
   if (!story.isReady) {
     const awaited = story.awaited();
@@ -79,6 +80,7 @@ export interface WallTimes {
 /** '+5:21 of about 7:30; 10 s gone, about 8 s to go' */
 export function howFar(story: RunStory, { gone, sinceReady }: WallTimes): string {
   const { nowNs, aboutNs, isReady } = story;
+  if (story.isHeld) return 'paused; the lab is still running';
   if (!isReady) return `${story.phase}; ${clockText(gone)} gone`;
   const left = aboutNs - nowNs;
   const isKnown = sinceReady !== null && nowNs > 0 && left > 0;

@@ -62,6 +62,7 @@ function follow(status: Status, message: EngineMessage): string | undefined {
       return message.ms < 1000 ? undefined : `the engine stood still for ${textOfMs(message.ms)}`;
     case 'lab-open':
       return holdText(message);
+    case 'lab-closed':
     case 'held':
     case 'late':
     case 'log-failed':

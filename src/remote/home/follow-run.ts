@@ -41,7 +41,7 @@ export async function followRun(
   let end: RunEnd | undefined;
   try {
     writeRunFile(directory, first.run);
-    end = await show(news, first, follow);
+    end = await show(news, first, follow, connection.on);
     return await fetchRun(connection, end, directory);
   } catch (error) {
     prepareRunDirectory(directory);
@@ -56,7 +56,7 @@ export function plainName(name: string): string {
   throw new ChaosError('cannot-run-here', `the lab host has sent a path for a name: ${name}`);
 }
 
-async function show(news: News, prepared: Prepared, follow: Follow): Promise<RunEnd> {
+async function show(news: News, prepared: Prepared, follow: Follow, on: string): Promise<RunEnd> {
   let behindMs = prepared.ageMs ?? 0;
   using progress = await follow(prepared.run, () => performance.now() - behindMs);
   using _offer = { [Symbol.dispose]: progress.offerResume(() => news.send('resume')) };
@@ -66,7 +66,9 @@ async function show(news: News, prepared: Prepared, follow: Follow): Promise<Run
     behindMs = next.ageMs ?? 0;
     if (next.type === 'end') return next;
     if (next.type === 'line') progress.say(next.text);
-    if (next.type === 'engine') progress.message(next.message);
+    if (next.type === 'engine') {
+      progress.message(next.message.type === 'lab-open' ? { ...next.message, on } : next.message);
+    }
   }
 }
 

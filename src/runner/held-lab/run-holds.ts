@@ -89,6 +89,7 @@ export class RunHolds implements Disposable {
     this.#cleanups.push(close);
     if (this.#cause === undefined) return;
     progress.message({ type: 'lab-open', cause, lab: listed.name, why });
+    this.#cleanups.push(() => progress.message({ type: 'lab-closed' }));
     this.#cleanups.push(progress.offerResume(() => this.release()));
   }
 

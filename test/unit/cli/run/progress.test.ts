@@ -68,9 +68,16 @@ describe('a run as it goes on', () => {
     };
     using progress = await startProgress(run, io, usual);
     for (const message of until(440)) progress.message(message);
-    const withdraw = progress.offerResume(() => assert.fail('resumed without Enter'));
+    progress.message({
+      type: 'lab-open',
+      cause: 'pause',
+      lab: 'fw',
+      why: 'paused',
+      on: ' --on lab',
+    });
+    assert.match(seen().join(''), /chaos lab shell NODE --lab fw --on lab/);
     assert.match(await redrawn(), /^▸ {2}paused; the lab is still running$/m);
-    withdraw();
+    progress.message({ type: 'lab-closed' });
     assert.match(await redrawn(), /^▸ {2}deaf/m);
   });
 
