@@ -28,6 +28,17 @@ describe('commands with --on', () => {
     return begun;
   }
 
+  it('pause a run on the lab host, enter its lab and continue with Enter', async () => {
+    const run = rack.inTerminal('run two-nodes.yml --pause-at hole --out out --on labhost');
+    await run.says(/chaos lab shell NODE --lab two-nodes --on labhost/);
+    assert.match(passed(await rack.chaos('lab exec left --on labhost -- hostname')).out, /left/);
+    run.child.stdin.write('\n');
+    const { code, out } = await run.ended;
+    assert.equal(code, 2, out);
+    assert.match(rack.json('out/report.json').verdict.judgement, /^the run was touched/);
+    await rack.nothingIsLeft();
+  });
+
   it('give the output, the files and the digest of a run at home; only what is bound travels', async () => {
     await rack.sh(
       'laptop',
