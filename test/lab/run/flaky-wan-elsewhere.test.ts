@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { ensureTrees } from '../../../src/image/ensure.ts';
+import { engineNode } from '../../../src/runner/images/lab-images.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
 const fileOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -16,7 +17,9 @@ it('flaky-wan gives the same digest on a Debian 13 without any daemon, from anot
   const here = onlyReport(await chaosRun('scenarios/flaky-wan.yml', '--seed', '1', ...warp));
   const program = fileOf('programs/on-debian-13.sh');
   const argv = ['--mount', '--propagation', 'private', 'sh', program, fileOf('../../..')];
-  const output = execFileSync('unshare', [...argv, process.execPath], { encoding: 'utf8' });
+  // A distribution's Node would need its shared libraries.
+  const node = `${engineNode(process.env)}/node`;
+  const output = execFileSync('unshare', [...argv, node], { encoding: 'utf8' });
   assert.match(output, /^13\./m);
   assert.equal(/^digest\s+(\w+)$/m.exec(output)?.[1], here.digest, output);
 });

@@ -17,6 +17,7 @@ import {
   openOwnFile,
 } from '../../../src/host/ownership.ts';
 import { placeOfUser, runtimeDirectory } from '../../../src/host/runtime-directory.ts';
+import { asUser } from '../../as-user.ts';
 import { scratch } from '../../scratch.ts';
 
 /** In passwd(5) of every Debian, and of nobody's. */
@@ -33,15 +34,6 @@ describe('what is trusted because of its owner', () => {
     if (process.getuid?.() === 0) return;
     assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'needs root');
     context.skip();
-  }
-
-  function asUser<T>(user: number, act: () => T): T {
-    process.seteuid?.(user);
-    try {
-      return act();
-    } finally {
-      process.seteuid?.(0);
-    }
   }
 
   it('is a directory that is made for this user alone, whatever the umask', () => {

@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { readBinds, writeNodeFiles } from '../../../src/lab/node-files.ts';
 import { boundNotices } from '../../../src/runner/bound/bound-texts.ts';
 import { isRunOf, fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
+import { asUser } from '../../as-user.ts';
 import { scratch } from '../../scratch.ts';
 
 describe('what a lab binds comes into the directory of a run', () => {
@@ -150,11 +151,10 @@ describe('what a lab binds comes into the directory of a run', () => {
     writeFileSync(join(secret, 'key'), 'k');
     for (const path of [join(secret, 'key'), secret]) {
       chmodSync(path, 0);
-      // root reads everything
-      const user = process.geteuid();
-      if (user === 0) process.seteuid(65534);
+      const check = () => boundNotices(topologyOf(secret));
       try {
-        assert.throws(() => boundNotices(topologyOf(secret)), {
+        // root reads everything
+        assert.throws(process.geteuid() === 0 ? () => asUser(65534, check) : check, {
           code: 'invalid',
           problems: [
             {
@@ -164,7 +164,6 @@ describe('what a lab binds comes into the directory of a run', () => {
           ],
         });
       } finally {
-        if (user === 0) process.seteuid(0);
         if (path === secret) chmodSync(path, 0o755);
       }
     }

@@ -25,6 +25,7 @@ import { readEvents } from '../../../src/check/read-log.ts';
 import { judgeLogs, type JudgedRun } from '../../../src/report/render-reports.ts';
 import type { RunFile } from '../../../src/record/run-file.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
+import { asUser } from '../../as-user.ts';
 import { scratch } from '../../scratch.ts';
 
 function judgedRun(): JudgedRun {
@@ -95,8 +96,7 @@ describe('a run directory', () => {
     if (process.getuid?.() !== 0) this.skip();
     chmodSync(base.path(), 0o755);
     writeRunFile(base.path(), run('now'));
-    process.seteuid?.(65534);
-    try {
+    asUser(65534, () => {
       assert.throws(() => readRunFile(base.path()), {
         code: 'not-found',
         message: `${join(base.path(), 'run.json')} is for user root alone`,
@@ -106,9 +106,7 @@ describe('a run directory', () => {
         code: 'cannot-run-here',
         message: `${base.path()} is for runs of user root alone`,
       });
-    } finally {
-      process.seteuid?.(0);
-    }
+    });
   });
 
   it('tells the engine nothing of where, when and by whom, not even in size', () => {

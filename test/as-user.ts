@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import koffi from 'koffi';
+
+// Debian's build of Node disables process.seteuid().
+const seteuid = koffi.load('libc.so.6').func('int seteuid(unsigned int)');
+
+/** Calls `act` with another effective user ID. Only root can do this. */
+export function asUser<T>(user: number, act: () => T): T {
+  assert.equal(seteuid(user), 0);
+  try {
+    return act();
+  } finally {
+    assert.equal(seteuid(0), 0);
+  }
+}
