@@ -9,7 +9,7 @@ import { judgeCrashes } from './crashes.ts';
 import { judgeDose } from './dose.ts';
 import { endedAtOnce } from './ended-at-once.ts';
 import { judgeClean, judgeHost } from './host.ts';
-import { manualChange } from './manual-changes.ts';
+import { manualChange, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
 import { measure } from './measures.ts';
 import { pendingResults } from './pending-results.ts';
 import { probeLog } from './probe-log.ts';
@@ -35,22 +35,27 @@ export function evaluateRun(
   const { times } = context;
   const settled = judgeSettled(run, events, context);
   const notBack = judgeNotBack(events, times);
-  const checks = [
+  const observed = [
     ...judgeCrashes(run.plan, events, times),
     ...run.plan.checks.map((check) => judgeCheck(check, context)),
     ...(settled === null ? [] : [settled]),
     ...(notBack === null ? [] : [notBack]),
   ];
+  const checks = withManualChanges(observed, run, host);
   const measures = run.plan.measures.map((planned) => {
     const better = measureDirection(planned, run.plan);
     return measure({ ...planned, ...(better !== undefined && { better }) }, context, run.clock);
   });
   const unknown = unknownOf({ run, events, host, state });
   const isUnknown = unknown.axes.has('host');
-  const verdict = judgeVerdict(checks, events, times);
   const interfered = manualChange(run, host);
+  const asObserved = judgeVerdict(observed, events, times);
+  const isUnsure = asObserved.outcome === 'inconclusive';
+  const verdict = isUnsure ? asObserved : judgeVerdict(checks, events, times);
   const doubt =
-    verdict.outcome === 'pass' ? (interfered ?? endedAtOnce(run.plan, events, times)) : undefined;
+    isUnsure || verdict.outcome === 'fail'
+      ? undefined
+      : (interfered ?? endedAtOnce(run.plan, events, times));
   const axes = {
     verdict: doubt === undefined ? verdict : ({ outcome: 'inconclusive', reason: doubt } as const),
     dose: judgeDose(run, events, context),
@@ -68,7 +73,7 @@ export function evaluateRun(
     unknown: unknown.text === '' ? '' : `it is not known ${unknown.text}`,
     details: detailsOf(times),
     checks,
-    measures,
+    measures: withoutMovedMeasures(measures, run, host),
     endNs: times.endNs,
     endReason: times.reason === 'truncated' ? 'cut' : times.reason,
   };

@@ -2,6 +2,7 @@ import { pauseTimeNs } from '../plan/pause-time.ts';
 import type { Plan, PlannedCheck, PlannedStep, PlannedWindow, WindowEdge } from '../plan/plan.ts';
 import type { HostEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
+import type { CheckResult, MeasureResult } from './result.ts';
 import { listText } from './words.ts';
 
 /** Why a run that was touched or paused cannot pass. Undefined if neither can have affected a check. */
@@ -12,18 +13,74 @@ export function manualChange(run: RunFile, host: readonly HostEvent[]): string |
     return `the run was touched: a shell or command ran in ${nodes.length === 0 ? 'the lab' : listText(nodes)}`;
   }
   if (!host.some(({ type }) => type === 'paused')) return undefined;
-  const effect = effectOfPause(run.plan, pauseTimeNs(run.plan.steps, run.pauseAt ?? ''));
+  const effect = effectOfPause(run);
   return effect === undefined ? undefined : `the run was paused, ${effect}`;
 }
 
-function effectOfPause(plan: Plan, pauseNs: number | undefined): string | undefined {
-  if (pauseNs === undefined) return 'and the time of the pause is unknown';
-  if (plan.steps.some(({ startNs }) => startNs < pauseNs)) {
-    return 'which changed the timing after the first step had started';
+/**
+ * Makes the checks inconclusive that a command or a pause may have decided. No check passes after a command, or after a pause
+ * between steps, but a failure stays. A pause before the first step affects only the checks whose period it changed.
+ */
+export function withManualChanges(
+  checks: readonly CheckResult[],
+  run: RunFile,
+  host: readonly HostEvent[],
+): readonly CheckResult[] {
+  const change = manualChange(run, host);
+  if (change === undefined) return checks;
+  const pause = host.some(({ type }) => type === 'paused') ? earlyPause(run) : undefined;
+  const moved = new Set(
+    run.plan.checks.filter((each) => pause && !keepsMeaning(each, pause)).map(({ name }) => name),
+  );
+  const affectsAll = pause === undefined || host.some(({ type }) => type === 'touched');
+  return checks.map((check) => {
+    const isMoved = moved.has(check.name) && check.outcome !== 'inconclusive';
+    if (!isMoved && !(affectsAll && check.outcome === 'pass')) return check;
+    const note = isMoved ? 'the pause changed the period that this check looks at' : change;
+    return { ...check, outcome: 'inconclusive', margin: null, notes: [note] };
+  });
+}
+
+/** Removes the value of each measure whose period was changed by a pause before the first step. */
+export function withoutMovedMeasures(
+  measures: readonly MeasureResult[],
+  run: RunFile,
+  host: readonly HostEvent[],
+): readonly MeasureResult[] {
+  const pause = host.some(({ type }) => type === 'paused') ? earlyPause(run) : undefined;
+  const moved = new Set(pause === undefined ? [] : movedMeasures(pause));
+  const notes = ['the pause changed the period of this measure'];
+  return measures.map((measure) =>
+    moved.has(measure.name) ? { ...measure, value: null, status: 'unknown', notes } : measure,
+  );
+}
+
+function movedMeasures(pause: EarlyPause): readonly string[] {
+  return pause.plan.measures
+    .filter(({ window }) => !keepsWindow(window, pause))
+    .map(({ name }) => name);
+}
+
+/** Undefined for a pause after the first step has started, or at an unknown time. */
+function earlyPause({ plan, pauseAt }: RunFile): EarlyPause | undefined {
+  const pauseNs = pauseTimeNs(plan.steps, pauseAt ?? '');
+  if (pauseNs === undefined || plan.steps.some(({ startNs }) => startNs < pauseNs))
+    return undefined;
+  return { plan, pauseNs };
+}
+
+function effectOfPause(run: RunFile): string | undefined {
+  const { plan } = run;
+  const pause = earlyPause(run);
+  if (pause === undefined) {
+    return pauseTimeNs(plan.steps, run.pauseAt ?? '') === undefined
+      ? 'and the time of the pause is unknown'
+      : 'which changed the timing after the first step had started';
   }
-  const pause = { plan, pauseNs };
   const check = plan.checks.find((each) => !keepsMeaning(each, pause));
   if (check !== undefined) return `which changed the period that "${check.name}" looks at`;
+  const [measure] = movedMeasures(pause);
+  if (measure !== undefined) return `which changed the period of the measure "${measure}"`;
   const exit = (plan.allowedExits ?? []).find(
     ({ during }) => during !== undefined && !keepsWindow(during, pause),
   );

@@ -26,7 +26,12 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
     io.err(overviewText());
     return EXIT.usage;
   }
-  const entry = find(name, commands, 'command', containerlabHint(name, rest));
+  const entry = find(
+    name,
+    commands,
+    'command',
+    containerlabHint(name, rest) ?? subcommandHint(name),
+  );
   if (!('commands' in entry)) return runCommand(entry.name, await entry.load(), rest, io);
   const [inner, ...innerRest] = rest;
   if (inner === undefined || inner === '--help' || inner === '-h') {
@@ -36,6 +41,14 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
   const hint = entry.name === 'lab' ? containerlabHint(inner, innerRest) : undefined;
   const leaf: CommandLeaf = find(inner, entry.commands, `command of "chaos ${entry.name}"`, hint);
   return runCommand(`${entry.name} ${leaf.name}`, await leaf.load(), innerRest, io);
+}
+
+/** For `chaos shell` instead of `chaos lab shell`. */
+function subcommandHint(name: string): string | undefined {
+  const matches = commands
+    .filter((entry) => 'commands' in entry && entry.commands.some((leaf) => leaf.name === name))
+    .map((group) => `chaos ${group.name} ${name}`);
+  return matches.length === 0 ? undefined : `did you mean ${matches.join(' or ')}?`;
 }
 
 function find<E extends CommandEntry>(

@@ -12,7 +12,7 @@ export class ProcessSignals extends Interrupts implements Disposable {
   readonly #handlers = [
     ['SIGINT', () => this.interrupt('SIGINT')],
     ['SIGTERM', () => this.interrupt('SIGTERM')],
-    ['SIGHUP', () => this.interrupt('SIGTERM')],
+    ['SIGHUP', () => this.#hangUp()],
   ] as const;
 
   constructor() {
@@ -24,6 +24,11 @@ export class ProcessSignals extends Interrupts implements Disposable {
   get exitCode(): number | undefined {
     if (this.seen === undefined) return undefined;
     return this.seen === 'SIGINT' ? EXIT.interrupted : EXIT.terminated;
+  }
+
+  /** A closed terminal sends SIGHUP twice, from the kernel and from the shell. That is no request to kill the run. */
+  #hangUp(): void {
+    if (this.seen === undefined) this.interrupt('SIGTERM');
   }
 
   [Symbol.dispose](): void {

@@ -154,7 +154,11 @@ function execute(
   child.stdin?.on('error', () => undefined);
   child.once('error', (error) => {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const reason = isMissing ? `command not found in node ${request.node}` : error.message;
+    const shellHint =
+      request.argv[0]?.includes(' ') === true ? ". For a command line, use sh -c '...'" : '';
+    const reason = isMissing
+      ? `command not found in node ${request.node}${shellHint}`
+      : error.message;
     reply({ type: 'error', message: `${request.argv[0] ?? ''}: ${reason}` });
     connection.end();
   });

@@ -2,16 +2,15 @@ import { ChaosError } from '../errors.ts';
 import type { PlannedStep } from './plan.ts';
 import { parseTimeReference } from './time-text.ts';
 
-/** The planned time of `--pause-at`, in ns since ready: `STEP`, `STEP+1s` or `41s`. Undefined for any other text. */
+/** The planned time of `--pause-at`, in ns since ready. Undefined for an invalid text. */
 export function pauseTimeNs(steps: readonly PlannedStep[], text: string): number | undefined {
-  const startOf = (name: string): number | undefined =>
-    steps.find(({ id }) => id === name)?.startNs;
-  const start = startOf(text);
-  if (start !== undefined) return start;
-  const time = parseTimeReference(text);
+  const time = parseTimeReference(
+    text,
+    steps.map(({ id }) => id),
+  );
   if (time === undefined) return undefined;
-  const fromNs = time.step === undefined ? 0 : startOf(time.step);
-  return fromNs === undefined ? undefined : fromNs + time.offsetNs;
+  const step = steps.find(({ id }) => id === time.step);
+  return (step?.[time.edge === 'end' ? 'endNs' : 'startNs'] ?? 0) + time.offsetNs;
 }
 
 /** Like `pauseTimeNs`, for a text that has been validated. */

@@ -1,19 +1,48 @@
 import { ChaosError } from '../errors.ts';
+import { nearName } from '../scenario/near-name.ts';
 import { parseQuantity } from '../scenario/units.ts';
 
 /** A time on the command line. */
 export interface TimeReference {
-  /** The time counts from the start of this step. Undefined: from ready. */
+  /** The time counts from an edge of this step. Undefined: from ready. */
   readonly step: string | undefined;
+  readonly edge: 'start' | 'end';
   readonly offsetNs: number;
 }
 
-/** Parses `41s` or `STEP+1s`, for `--pause-at` and `chaos debug --at`. Returns undefined for any other text. */
-export function parseTimeReference(text: string): TimeReference | undefined {
+/**
+ * Parses `41s`, `STEP`, `STEP+1s`, `STEP.end` or `STEP.end+1s`, for `--pause-at` and `chaos debug --at`.
+ * @returns undefined for any other text, and for an unknown step
+ */
+export function parseTimeReference(
+  text: string,
+  steps: readonly string[],
+): TimeReference | undefined {
+  const whole = parseEdge(text, steps);
+  if (whole !== undefined) return { ...whole, offsetNs: 0 };
   const plus = text.lastIndexOf('+');
-  const step = text.slice(0, Math.max(plus, 0)).trim();
+  const origin = text.slice(0, Math.max(plus, 0)).trim();
+  const from = origin === '' ? READY : parseEdge(origin, steps);
   const offsetNs = parseDuration(text.slice(plus + 1).trim());
-  return offsetNs === undefined ? undefined : { step: step === '' ? undefined : step, offsetNs };
+  return from === undefined || offsetNs === undefined ? undefined : { ...from, offsetNs };
+}
+
+/** The hint for a text that `parseTimeReference` rejects. Undefined if nothing similar is valid. */
+export function timeReferenceHint(text: string, steps: readonly string[]): string | undefined {
+  if (/^\d+(?:\.\d+)?$/u.test(text)) return `a time needs a unit, such as ${text}s`;
+  const near = nearName(text, steps);
+  return near === undefined ? undefined : `did you mean ${near}?`;
+}
+
+const READY = { step: undefined, edge: 'start' } as const;
+
+function parseEdge(
+  text: string,
+  steps: readonly string[],
+): Omit<TimeReference, 'offsetNs'> | undefined {
+  if (steps.includes(text)) return { step: text, edge: 'start' };
+  const step = text.replace(/\.(?:start|end)$/u, '');
+  return steps.includes(step) ? { step, edge: text.endsWith('.end') ? 'end' : 'start' } : undefined;
 }
 
 /** Accepts the form of scenarios (4m50s) and the form of reports (1.272 s). */

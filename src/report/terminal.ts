@@ -27,8 +27,7 @@ export function terminalSummary(written: Report, options: TerminalOptions): stri
   );
   const directory = options.reportPath.replace(/\/[^/]*$/u, '');
   // Real time and pauses do not repeat, so only the original command can be offered for them.
-  const isPaused = optionValues(report.run.command, '--pause-at').length > 0;
-  const canReplay = report.run.clock === 'warp' && !isPaused;
+  const canReplay = report.run.clock === 'warp' && !wasPaused(report.run);
   const again = canReplay ? ['chaos', 'replay', directory, ...labHost] : report.run.command;
   return textOfBlocks([
     headLines(report, paint),
@@ -44,9 +43,13 @@ export function terminalSummary(written: Report, options: TerminalOptions): stri
   ]);
 }
 
+function wasPaused({ variant }: Report['run']): boolean {
+  return variant.some((part) => part.startsWith('--pause-at '));
+}
+
 /** Whether `chaos debug` can start the lab again and has a moment to stop at by default. */
 function canDebug({ run, checks }: Report): boolean {
-  if (run.driver === 'attach') return false;
+  if (run.driver === 'attach' || wasPaused(run)) return false;
   const isViolated = checks.some(
     (check) => check.outcome === 'fail' && check.violations.length > 0,
   );

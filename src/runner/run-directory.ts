@@ -25,7 +25,7 @@ import { removeTree } from '../host/remove-tree.ts';
 import { readTextFile } from '../host/text-file.ts';
 import { commandText } from '../report/figures.ts';
 import { ActingRuns } from '../undo/acting-runs.ts';
-import { ARCHIVE_ROOT, archiveEncoding } from './archive-signature.ts';
+import { ARCHIVE_ROOT, archiveEncoding, isFile } from './archive-signature.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -257,9 +257,7 @@ export function readRunFile(runDirectory: string): RunFile {
   refuseOthers(runDirectory, path);
   if (!exists(path)) {
     rejectArchive(runDirectory);
-    throw new ChaosError('not-found', `${runDirectory} holds no run (there is no run.json)`, {
-      hint: 'name a run directory, e.g. one under reports/',
-    });
+    throw missingRun(runDirectory);
   }
   const run = (parseJson(path) ?? {}) as Partial<RunFile>;
   if (run.schema !== 'chaos.run/1') {
@@ -272,6 +270,18 @@ export function readRunFile(runDirectory: string): RunFile {
     throw new ChaosError('not-found', `${path} holds no plan: was it changed by hand?`);
   }
   return run as RunFile;
+}
+
+function missingRun(path: string): ChaosError {
+  if (isFile(path)) {
+    return new ChaosError('not-found', `${path} is a file, not a run directory`, {
+      hint: 'if it is a zip or tar file of a run, unpack it and name the directory',
+    });
+  }
+  const problem = exists(path) ? 'holds no run (there is no run.json)' : 'does not exist';
+  return new ChaosError('not-found', `${path} ${problem}`, {
+    hint: 'name a run directory, e.g. one under reports/',
+  });
 }
 
 /** @throws ChaosError 'usage' that explains how to use an exported run with a command that needs a run directory */

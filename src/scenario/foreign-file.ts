@@ -24,6 +24,12 @@ const FORMATS: readonly ForeignFormat[] = [
     name: 'a Kubernetes manifest (such as a Chaos Mesh or Litmus experiment)',
     hint: 'chaos injects faults into its own labs, not into a cluster. For the available faults: chaos list faults. For an example: chaos init',
   },
+  {
+    key: 'method',
+    matches: Array.isArray,
+    name: 'a Chaos Toolkit experiment',
+    hint: 'Chaos Toolkit is another program that is also called chaos. For an example of our scenarios: chaos init',
+  },
 ];
 
 /**
@@ -31,12 +37,9 @@ const FORMATS: readonly ForeignFormat[] = [
  * @throws ChaosError 'invalid'
  */
 export function rejectForeignFile(text: string, file: string): void {
-  const candidates = FORMATS.filter(({ key }) => new RegExp(`\\b${key}["']?\\s*:`, 'u').test(text));
-  const document = candidates.length > 0 ? readIfYaml(text, file) : undefined;
-  if (document === undefined || document.has(['topology']) || document.has(['lab'])) return;
-  const { value } = document;
-  const format = candidates.find(({ key, matches }) => isMap(value) && matches(value[key]));
-  if (format === undefined) return;
+  const found = findFormat(text, file);
+  if (found === undefined) return;
+  const { format, document } = found;
   const problem = {
     position: document.positionOf([format.key], 'key'),
     message: `this is ${format.name}, which chaos cannot run`,
@@ -44,6 +47,31 @@ export function rejectForeignFile(text: string, file: string): void {
     hint: format.hint,
   };
   throw new ChaosError('invalid', `a problem in ${file}`, { problems: [problem] });
+}
+
+export function isForeignFile(text: string, file: string): boolean {
+  return findFormat(text, file) !== undefined;
+}
+
+function findFormat(
+  text: string,
+  file: string,
+): { readonly format: ForeignFormat; readonly document: YamlDocument } | undefined {
+  const candidates = FORMATS.filter(({ key }) => new RegExp(`\\b${key}["']?\\s*:`, 'u').test(text));
+  if (candidates.length === 0 || /^["']?(?:lab|topology)["']?\s*:/mu.test(text)) return undefined;
+  const document = readIfYaml(firstDocument(text), file);
+  if (document === undefined || document.has(['topology']) || document.has(['lab']))
+    return undefined;
+  const { value } = document;
+  const format = candidates.find(({ key, matches }) => isMap(value) && matches(value[key]));
+  return format && { format, document };
+}
+
+/** A file of Kubernetes manifests often has several YAML documents. */
+function firstDocument(text: string): string {
+  const start = Math.max(0, text.search(/^\w/mu));
+  const length = text.slice(start).search(/^---/mu);
+  return length < 0 ? text : text.slice(0, start + length);
 }
 
 /** A lab file can be a template that is not YAML yet. Its reader reports any syntax errors. */

@@ -85,6 +85,38 @@ describe('hints for new users', () => {
     }
   });
 
+  it('points from a subcommand to its group', async () => {
+    assert.match(await errorOf('shell', 'left'), /did you mean chaos lab shell\?/);
+  });
+
+  it('recognizes a Chaos Toolkit experiment', async () => {
+    writeFileSync(
+      at('experiment.json'),
+      JSON.stringify({ title: 'x', method: [{ type: 'action' }] }),
+    );
+    assert.match(
+      await errorOf('run', 'experiment.json'),
+      /^experiment\.json:1:\d+: this is a Chaos Toolkit/,
+    );
+  });
+
+  it('recognizes several manifests in one file, and leaves them out of a directory', async () => {
+    await command(['init'], directory.path());
+    writeFileSync(at('mesh.yml'), '---\napiVersion: v1\nkind: Pod\n'.repeat(2));
+    assert.match(await errorOf('run', 'mesh.yml'), /^mesh\.yml:2:1: this is a Kubernetes manifest/);
+    const { code, stderr } = await command(['validate', '.'], directory.path());
+    assert.equal(code, 0, stderr);
+  });
+
+  it('says that a run does not exist, or that a file is not a run directory', async () => {
+    assert.match(
+      await errorOf('replay', 'missing.tar.gz', '--trust'),
+      /missing\.tar\.gz does not exist/,
+    );
+    writeFileSync(at('run.zip'), 'PK');
+    assert.match(await errorOf('check', 'run.zip'), /is a file, not a run directory\n.*unpack/);
+  });
+
   it('recognizes a Chaos Mesh experiment', async () => {
     const manifest =
       'apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nspec: { action: delay }\n';

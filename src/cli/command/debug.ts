@@ -6,10 +6,11 @@ import { readDebugTarget, withHeldReplay } from '../../runner/debug/debug-run.ts
 import { defineCommand, type Command } from '../command.ts';
 import { heldLines, momentText } from '../debug-lines.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
+import { findRun } from '../open/find-report.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
 
 const schema = z.object({
-  run: z.string(),
+  run: z.string().optional(),
   node: z.string().optional(),
   at: z.string().optional(),
   rest: z.array(z.string()),
@@ -19,7 +20,12 @@ export const command: Command = defineCommand({
   name: 'debug',
   about: 'replay a run up to a moment, and open a shell in a node with the faults still active',
   positionals: [
-    { name: 'run', about: 'a run directory', required: true, file: true },
+    {
+      name: 'run',
+      about: 'a run directory (default: the latest run)',
+      required: false,
+      file: true,
+    },
     { name: 'node', about: 'a node of the lab (default: chosen by chaos)', required: false },
   ],
   options: {
@@ -39,7 +45,11 @@ export const command: Command = defineCommand({
     ],
   ],
   schema,
-  async run({ run: directory, node: askedNode, at, rest }, io) {
+  async run({ run, node: askedNode, at, rest }, io) {
+    const directory = findRun(run);
+    if (at === undefined && rest.includes('--at')) {
+      io.err('note: --at follows the command for the node, so it is passed to that command.\n');
+    }
     const target = await readDebugTarget(directory, at);
     const { plan, repeats } = target.again;
     if (askedNode !== undefined) checkNode(plan, askedNode);

@@ -1,5 +1,5 @@
 import { readdirSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
 import type { RunEntry } from '../../history/run-entry.ts';
 import { exists, ifThere } from '../../host/absent.ts';
@@ -50,6 +50,14 @@ export function findReport(given: string | undefined): FoundReport {
   });
 }
 
+/** The run directory that a user means by a report, a directory of runs (its latest run) or no argument. Any other path is returned. */
+export function findRun(given: string | undefined): string {
+  if (given === undefined) return dirname(findReport(given).path);
+  if (!exists(given) || isRunDirectory(given)) return given;
+  if (statSync(given).isDirectory()) return dirname(findReport(given).path);
+  return basename(given) === REPORT_FILE ? dirname(given) : given;
+}
+
 function latestReport(directories: readonly string[], where: string): FoundReport {
   const histories = directories.map((top) => ({ top, ...findHistory(top) }));
   const [latest, ...older] = histories
@@ -70,7 +78,7 @@ function latestReport(directories: readonly string[], where: string): FoundRepor
   if (latest !== undefined)
     return { path: reportIn(latest.directory, previous?.directory), latest };
   throw new ChaosError('not-found', `there are no runs in ${where}`, {
-    hint: 'start one with chaos run flaky-wan.yml. For a run that was written with --out DIR: chaos open DIR',
+    hint: 'start one with chaos run flaky-wan.yml. For a run that was written with --out DIR, give DIR as the argument',
   });
 }
 

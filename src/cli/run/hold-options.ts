@@ -1,7 +1,7 @@
 import { ChaosError } from '../../errors.ts';
 import { pauseTimeNs } from '../../plan/pause-time.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { timeReferenceHint } from '../../plan/time-text.ts';
 import type { RunSettings } from './run-settings.ts';
 
 export type HoldOptions = Partial<Pick<RunSettings, 'pause-at' | 'keep-on-failure'>>;
@@ -53,12 +53,10 @@ function checkPause(plan: Plan, when: string): void {
   const atNs = pauseTimeNs(plan.steps, when);
   if (atNs === undefined) {
     const ids = plan.steps.map(({ id }) => id);
-    const near = nearName(when, ids);
     throw new ChaosError('usage', `--pause-at: ${plan.file} has no step ${when}`, {
       hint:
-        near === undefined
-          ? `it has ${ids.join(', ')}; STEP+1s and a time such as 41s also work`
-          : `did you mean ${near}?`,
+        timeReferenceHint(when, ids) ??
+        `it has ${ids.join(', ')}; STEP+1s and a time such as 41s also work`,
     });
   }
   const endNs = Math.max(0, ...plan.steps.map((step) => step.endNs));

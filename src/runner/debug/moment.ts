@@ -1,9 +1,8 @@
 import { textOfNs } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
-import { parseTimeReference } from '../../plan/time-text.ts';
+import { parseTimeReference, timeReferenceHint } from '../../plan/time-text.ts';
 import type { RunEvent } from '../../record/events.ts';
 import type { ReportCheck } from '../../report/report.ts';
-import { nearName } from '../../scenario/near-name.ts';
 
 /** Where `chaos debug` stops a replay. */
 export interface Moment {
@@ -100,7 +99,7 @@ function firstViolation(run: StoredRun): Moment {
 /** Stops shortly before the step's faults are cleared for the last time, when their effects are fully developed. */
 function duringStep(run: StoredRun, step: string): Moment {
   const span = lastActiveSpan(run.events, step);
-  if (span === undefined) throw neverStarted(run, step);
+  if (span === undefined) throw neverHappened(run, step, 'started');
   const { fromNs, toNs } = span;
   const atNs = Math.max(toNs - inside(toNs - fromNs), fromNs + JUST_AFTER_NS);
   return { atNs, why: `near the end of step "${step}"` };
@@ -124,9 +123,8 @@ function lastActiveSpan(
 function atTime(run: StoredRun, text: string): Moment {
   const atNs = timeSinceReady(run, text);
   if (atNs === undefined) {
-    const near = nearName(text, run.steps);
     throw new ChaosError('usage', `--at: "${text}" is neither a step nor a time since ready.`, {
-      hint: near === undefined ? choices(run) : `did you mean ${near}?`,
+      hint: timeReferenceHint(text, run.steps) ?? choices(run),
     });
   }
   // Reports round long times to 100 ms.
@@ -139,22 +137,29 @@ function atTime(run: StoredRun, text: string): Moment {
   return { atNs: atNs + JUST_AFTER_NS, why: '' };
 }
 
-/** `STEP+1s` counts from the moment when the step first started in the stored run. */
+/** `STEP+1s` and `STEP.end` count from the moments when the step started and ended in the stored run. */
 function timeSinceReady(run: StoredRun, text: string): number | undefined {
-  const time = parseTimeReference(text);
+  const time = parseTimeReference(text, run.steps);
   if (time === undefined) return undefined;
-  const { step, offsetNs } = time;
+  const { step, edge, offsetNs } = time;
   if (step === undefined) return offsetNs;
-  if (!run.steps.includes(step)) return undefined;
   for (const event of run.events) {
-    if (event.type === 'act' && event.step === step) return event.from + offsetNs;
-    if (event.type === 'edge' && event.step === step) return event.t + offsetNs;
+    if (event.type === 'act' && event.step === step) {
+      return (edge === 'start' ? event.from : event.to) + offsetNs;
+    }
+    if (
+      event.type === 'edge' &&
+      event.step === step &&
+      (edge === 'start' || event.edge === 'end')
+    ) {
+      return event.t + offsetNs;
+    }
   }
-  throw neverStarted(run, step);
+  throw neverHappened(run, step, edge === 'start' ? 'started' : 'ended');
 }
 
-function neverStarted(run: StoredRun, step: string): ChaosError {
-  return new ChaosError('usage', `--at: step "${step}" never started in this run.`, {
+function neverHappened(run: StoredRun, step: string, verb: 'started' | 'ended'): ChaosError {
+  return new ChaosError('usage', `--at: step "${step}" never ${verb} in this run.`, {
     hint: choices(run),
   });
 }

@@ -11,6 +11,9 @@ import { judge } from '../judge.ts';
 import { listRun } from './list-run.ts';
 import { Relay } from './relay.ts';
 
+/** Input reaches a node only after an `exec` request, which is recorded. */
+const HARMLESS_REQUESTS: readonly LabRequest['type'][] = ['list', 'down', 'input', 'end-of-input'];
+
 export interface RunHoldsContext {
   readonly directory: string;
   readonly run: RunFile;
@@ -110,10 +113,12 @@ export class RunHolds implements Disposable {
   #record(line: string): void {
     if (this.#cause === 'end') return;
     const request = parseRequest(line);
-    if (request?.type === 'list' || request?.type === 'down') return;
+    if (request !== undefined && HARMLESS_REQUESTS.includes(request.type)) return;
     const isExec = request?.type === 'exec';
     if (!isExec && this.#isTouched) return;
-    const { hostLog, progress } = this.#context;
+    const { run, hostLog, progress } = this.#context;
+    // The engine rejects a command for an unknown node.
+    if (isExec && !run.plan.topology.nodes.some(({ name }) => name === request.node)) return;
     hostLog.add({ type: 'touched', node: isExec ? request.node : '' });
     if (this.#cause === 'pause' && !this.#isTouched) {
       progress.say('!  touched: a command ran in the lab, so this run cannot pass');

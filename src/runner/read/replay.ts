@@ -63,6 +63,6 @@ function checkRepeatable(run: RunFile, directory: string): void {
   const why = whyNotRepeatable(run, directory);
   if (why === undefined) return;
   throw new ChaosError('usage', `${directory} cannot be replayed: ${why}`, {
-    hint: 'its command is in run.json; only runs on the warp clock without a pause can be replayed',
+    hint: 'its command is in run.json; only runs on the warp clock without a pause can be replayed or exported. To share the result, send report.html',
   });
 }

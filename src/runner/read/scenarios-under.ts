@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { readTextFile } from '../../host/text-file.ts';
 import { isRunDirectory } from '../bound/bound-entries.ts';
+import { isForeignFile } from '../../scenario/foreign-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
 
@@ -42,10 +43,13 @@ export function scenariosUnder(directory: string): FoundBelow {
 /** What only scenarios have; one is a slip of the pen, and not all of them. */
 const KEYS = ['lab', 'timeline', 'probes', 'observe', 'measure', 'expect'];
 
+const ANY_KEY = new RegExp(`\\b(?:${KEYS.join('|')})["']?\\s*:`, 'u');
+
 /** Whatever cannot be read, or is empty, is taken for one, so that somebody hears of it. */
 function isScenario(path: string): boolean {
   try {
     const text = readTextFile(path);
+    if (isForeignFile(text, path) && !ANY_KEY.test(text)) return false;
     const { value } = readYaml(text, path);
     return isMap(value) && KEYS.some((key) => Object.hasOwn(value, key));
   } catch {

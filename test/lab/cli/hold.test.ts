@@ -94,10 +94,23 @@ describe('a held run', function () {
     assert(two !== undefined);
     process.kill(two.pid, 'SIGKILL');
     await second.code;
+    // A rejected command does not touch the run.
+    assert.equal(chaos('lab', 'exec', 'no-such-node', '--', 'true').status, 64);
     first.type('\n');
     assert.equal(await first.code, 0, first.screen());
     assert.deepEqual(reportOf('early').run.variant, ['--pause-at hole']);
+    assert.match(first.screen(), /again +chaos run /);
     assert.deepEqual(labs(), []);
+  });
+
+  it('ends in order when a closed terminal sends SIGHUP twice', async () => {
+    const run = await hold('good.yml --pause-at hole --out hung-up');
+    const [{ pid }] = labs();
+    process.kill(pid, 'SIGHUP');
+    while (!read('hung-up/host.ndjson').includes('"interrupt"')) await sleep(1);
+    process.kill(pid, 'SIGHUP');
+    await run.code;
+    assert.doesNotMatch(read('hung-up/host.ndjson'), /"second":true|"killed"/);
   });
 
   it('keeps the fault active, delays later steps, and does not pass after a command', async () => {

@@ -37,6 +37,15 @@ describe('a touched run', () => {
     ]);
   });
 
+  it('has no passed check', () => {
+    const { run, events } = makeRun({ checks: [always('x <= 1')], signals: { x: [[-1, 1]] } });
+    const { checks } = evaluateRun(run, events, [...calmHost, touched]);
+    assert.deepEqual(
+      checks.map((check) => check.outcome),
+      ['inconclusive'],
+    );
+  });
+
   it('still fails', () => {
     assert.equal(outcome({ signals: { x: [[-1, 2]] } })[0], 'fail');
   });
@@ -76,6 +85,46 @@ describe('a paused run', () => {
     ],
     ['at an unknown time', 'other', base, /unknown/],
   ];
+  for (const [pauseAt, x, expected] of [
+    ['cut', 1, ['inconclusive', 'pass', 'inconclusive']],
+    ['cut', 2, ['fail', 'fail', 'inconclusive']],
+    ['cut+1s', 1, ['inconclusive', 'inconclusive', 'inconclusive']],
+    ['cut+1s', 2, ['fail', 'fail', 'fail']],
+  ] as const) {
+    it(`judges each check after a pause at ${pauseAt}, with x = ${x}`, () => {
+      const checks = [base, { ...eventually(edge('ready'), 30), name: 'fixed deadline' }];
+      const { run, events } = makeRun({
+        signals: { x: [[-1, x]] },
+        checks,
+        plan: { steps: [cut] },
+      });
+      const result = evaluateRun({ ...run, pauseAt }, events, [...calmHost, paused]);
+      assert.deepEqual(
+        [result.verdict, ...result.checks].map(({ outcome }) => outcome),
+        expected,
+      );
+    });
+  }
+
+  it('has no value for a measure whose fixed period the fault has left, and does not pass', () => {
+    const measured = (name, window) => ({ ...base, name, form: 'time', window });
+    const measures = [
+      measured('fixed', { text: '', from: edge('ready'), to: edge('ready', 30) }),
+      measured('before the pause', { text: '', from: edge('ready'), to: edge('ready', 10) }),
+    ];
+    const { run, events } = makeRun({
+      signals: { x: [[-1, 1]] },
+      checks: [base],
+      plan: { steps: [cut], measures },
+    });
+    const result = evaluateRun({ ...run, pauseAt: 'cut' }, events, [...calmHost, paused]);
+    assert.deepEqual(
+      result.measures.map(({ status }) => status),
+      ['unknown', 'exact'],
+    );
+    assert.equal(result.outcome, 'inconclusive');
+  });
+
   for (const [title, pauseAt, check, reason] of cases) {
     it(`${reason === undefined ? 'can' : 'cannot'} pass with a pause ${title}`, () => {
       const { run } = makeRun({ signals: {}, checks: [check], plan: { steps: [cut] } });
@@ -90,6 +139,11 @@ describe('the time of --pause-at', () => {
   it('is a step, a step with an offset, or a time', () => {
     const times = ['cut', 'cut+1.5s', 'cut + 200ms', '2m'].map((text) => pauseTimeNs([cut], text));
     assert.deepEqual(times, [20 * S, 21.5 * S, 20.2 * S, 120 * S]);
+  });
+
+  it('accepts the start and the end of a step', () => {
+    const times = ['cut.start', 'cut.end', 'cut.end + 1s'].map((text) => pauseTimeNs([cut], text));
+    assert.deepEqual(times, [20 * S, 60 * S, 61 * S]);
   });
 
   it('accepts times as scenarios and reports write them', () => {

@@ -86,7 +86,6 @@ describe('the moment of chaos debug', () => {
     [undefined, /no violation/],
     ['22s', /after the end/],
     ['skipped', /never started/],
-    ['41', /neither a step nor a time/],
     ['-1s', /neither a step nor a time/],
     ['30%', /neither a step nor a time/],
   ]) {
@@ -94,6 +93,17 @@ describe('the moment of chaos debug', () => {
       assert.throws(() => msOf(at), { code: 'usage', message, hint: choices });
     });
   }
+
+  it('asks for the unit of a bare number', () => {
+    assert.throws(() => msOf('41'), { code: 'usage', hint: 'a time needs a unit, such as 41s' });
+  });
+
+  it('counts from the start or the end of a step', () => {
+    assert.deepEqual(
+      ['hole.start', 'hole.end', 'hole.end+1s'].map((at) => msOf(at)),
+      [2001, 4001, 5001],
+    );
+  });
 
   it('stops a run that never became ready where it gave up', () => {
     const stored = { ...run, events: [{ t: 0, type: 'never-ready', conditions: [] }] };
