@@ -66,12 +66,13 @@ export function guestArguments(options: GuestOptions): readonly string[] {
   const startNs = BigInt(Date.parse(options.labDate ?? DEFAULT_LAB_DATE)) * 1_000_000n;
   const time = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
   const fd = (number: number): string => `/proc/self/fd/${number}/.`;
+  // a Docker of the guest's own is the machine's program
+  const isOnMachineRoot = layers.length === 0 || docker !== undefined;
   return [
     `mem=${memoryMb}M`,
     'root=/dev/root',
     'rootfstype=hostfs',
-    // a Docker of the guest's own is the machine's program
-    `rootflags=${layers.length === 0 || docker !== undefined ? '/' : fd(GUEST_FD.layers)}`,
+    `rootflags=${isOnMachineRoot ? '/' : fd(GUEST_FD.layers)}`,
     'ro',
     'quiet',
     // an unpatched kernel insists on a directory: in what is none it can make nothing
@@ -89,6 +90,8 @@ export function guestArguments(options: GuestOptions): readonly string[] {
       : [`chaos_layers=${layers.map((path) => basename(path)).join(':')}`]),
     ...(kernel.seccomp ? ['seccomp=on'] : []),
     ...(kernel.source === 'packaged' ? [`chaos_modules=${PACKAGED_MODULES}`] : []),
+    // The machine's mount(8) may be 2.39 or later, whose new system calls cannot pass a path to hostfs.
+    ...(isOnMachineRoot ? ['LIBMOUNT_FORCE_MOUNT2=always'] : []),
     'init=/bin/sh',
     '--',
     '-c',

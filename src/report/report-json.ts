@@ -236,8 +236,12 @@ function faultFacts(fault: FaultResult, run: RunFile): ReportFault {
   };
 }
 
+const EARLY_PAUSE_NOTE =
+  'the run was paused before its first step, so the daemons ran longer than usual before the faults';
+
 function manualChangeNotes({ run, host, result }: ReportSource): string[] {
-  const text = manualChange(run, host);
+  const wasPaused = host.some(({ type }) => type === 'paused');
+  const text = manualChange(run, host) ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
   if (text === undefined || result.reason.includes(text)) return [];
   return [`${text.charAt(0).toUpperCase()}${text.slice(1)}.`];
 }

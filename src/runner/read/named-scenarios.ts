@@ -91,7 +91,10 @@ export function scenarioFile(
       hintFor(given, name, cwd, isBareName ? own.map((scenario) => scenario.name) : []),
     );
   }
-  if (!isBareName) say?.(`Using the bundled scenario ${name} (there is no file ${given}).`);
+  const similar = similarFile(name, cwd);
+  if (similar !== undefined) throw notFound(given, `did you mean ${similar}?`);
+  const missing = isBareName ? `${name}.yml` : given;
+  say?.(`Using the bundled scenario ${name} (there is no file ${missing}).`);
   return relative(cwd, bundled);
 }
 
@@ -100,6 +103,21 @@ function localFiles(name: string, cwd: string): string[] {
   return ['.', 'scenarios', name]
     .flatMap((directory) => ['yml', 'yaml'].map((type) => join(directory, `${name}.${type}`)))
     .filter((file) => mayExist(resolve(cwd, file)));
+}
+
+/** A file of the user that differs from NAME.yml only in case, in `_` for `-`, or in the `.txt` that some editors add. */
+function similarFile(name: string, cwd: string): string | undefined {
+  const normalize = (file: string): string =>
+    stemOf(file.replace(/\.txt$/iu, ''))
+      .toLowerCase()
+      .replaceAll('_', '-');
+  return ['.', 'scenarios']
+    .filter((directory) => resolve(cwd, directory) !== BUNDLED_DIRECTORY)
+    .flatMap((directory) =>
+      ifThere([], () => readdirSync(resolve(cwd, directory)))
+        .filter((file) => /\.ya?ml(?:\.txt)?$/iu.test(file) && normalize(file) === name)
+        .map((file) => join(directory, file)),
+    )[0];
 }
 
 /** False only if the path is certainly absent. It may exist behind a dangling link or in an unreadable directory. */

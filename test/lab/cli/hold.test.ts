@@ -99,6 +99,7 @@ describe('a held run', function () {
     first.type('\n');
     assert.equal(await first.code, 0, first.screen());
     assert.deepEqual(reportOf('early').run.variant, ['--pause-at hole']);
+    assert.match(first.screen(), /note: The run was paused before its first step/);
     assert.match(first.screen(), /again +chaos run /);
     assert.deepEqual(labs(), []);
   });

@@ -45,6 +45,29 @@ describe('a scenario argument', () => {
     });
   }
 
+  it('selects the bundled scenario with a notice if it is a bare name', () => {
+    write('flaky-wan.log');
+    write('flaky-wan.clab.yml');
+    find('flaky-wan');
+    assert.deepEqual(notices, [
+      'Using the bundled scenario flaky-wan (there is no file flaky-wan.yml).',
+    ]);
+  });
+
+  for (const similar of [
+    'Flaky-WAN.yml',
+    'flaky-wan.YML',
+    'flaky_wan.yaml',
+    'scenarios/flaky-wan.yml.txt',
+  ]) {
+    it(`does not select the bundled scenario next to ${similar}`, () => {
+      write(similar);
+      for (const given of ['flaky-wan', 'flaky-wan.yml']) {
+        assert.throws(() => find(given), { code: 'not-found', hint: `did you mean ${similar}?` });
+      }
+    });
+  }
+
   it('prefers a scenario under scenarios/ with that name, whatever its file is called', () => {
     write('scenarios/mine.yml', 'name: flaky-wan\nlab: a.clab.yml\n');
     assert.equal(find('flaky-wan'), 'scenarios/mine.yml');
