@@ -14,6 +14,11 @@ const kernel: EmbeddedKernel = {
 const engine = ['/chaos/dist/engine/engine-main.js', '/run-dir'];
 
 describe('the command line of the embedded kernel', () => {
+  it("makes the machine's mount use the old system call, before the first mount", () => {
+    const argv = guestArguments({ kernel, clock: 'real', memoryMb: 64, engine });
+    assert.ok(argv.slice(0, argv.indexOf('--')).includes('LIBMOUNT_FORCE_MOUNT2=always'));
+  });
+
   it('names no path of this machine but those that are the same everywhere', () => {
     const line = guestArguments({ kernel, clock: 'warp', memoryMb: 2048, engine }).join(' ');
     const paths = line.match(/\/[\w./-]+/g) ?? [];
