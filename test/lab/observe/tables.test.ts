@@ -6,6 +6,8 @@ import { witnessSeeds } from './witness-seeds.ts';
 
 const SCENARIO = fileURLToPath(new URL('tables/tables.yml', import.meta.url));
 const RESOLUTION_MS = 1;
+/** The probes send at 0 ms, and the two clocks could put that event on different sides of the boundary. */
+const FROM_MS = 50;
 /** then a node is stopped, and its witness with it */
 const UNTIL_MS = 26_900;
 const FW_A = '02:00:00:00:00:0a';
@@ -37,7 +39,7 @@ function replay(lines, read) {
 
 function changes(steps) {
   return steps.filter(
-    ({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= 0 && ms < UNTIL_MS,
+    ({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= FROM_MS && ms < UNTIL_MS,
   );
 }
 

@@ -29,7 +29,7 @@ describe('commands with --on', () => {
   }
 
   it('pause a run on the lab host, enter its lab and continue with Enter', async () => {
-    const run = rack.inTerminal('run two-nodes.yml --pause-at hole --out out --on labhost');
+    const run = rack.inTerminal('run two-nodes.yml --pause-at lossy --out out --on labhost');
     await run.says(/chaos lab shell NODE --lab two-nodes --on labhost/);
     assert.match(passed(await rack.chaos('lab exec left --on labhost -- hostname')).out, /left/);
     run.child.stdin.write('\n');
