@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Who may import whom. Every import counts, `import type` too; what is not in the table is refused, and so is a cycle
-// of files. The reasons are in docs/architecture.md ("Who may import whom").
+// of files. The reasons are in docs/contributing/architecture.md ("Who may import whom").
 import { readFileSync } from 'node:fs';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';

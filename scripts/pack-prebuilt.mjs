@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Parts that take minutes to make, as npm packages for one platform: see docs/releasing.md.
+// Parts that take minutes to make, as npm packages for one platform: see docs/contributing/releasing.md.
 //
 //   node scripts/pack-prebuilt.mjs kernel DIR OUT    DIR: from `chaos kernel build --into DIR`
 //   node scripts/pack-prebuilt.mjs images FILE OUT   FILE: from `chaos images export FILE`

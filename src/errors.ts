@@ -1,4 +1,4 @@
-/** Every way in which chaos can refuse or fail. Each code has a line in docs/errors.md (a test keeps them in step). */
+/** Every way in which chaos can refuse or fail. Each code has a line in docs/reference/errors.md (a test keeps them in step). */
 export type ErrorCode =
   | 'usage' // the command line is wrong
   | 'invalid' // a scenario, lab or topology file is wrong (one or more problems)

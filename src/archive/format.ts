@@ -4,7 +4,7 @@ import { ARCHIVE_CACHE } from '../host/archive-cache.ts';
 
 /**
  * An archive is replayed by the copy of chaos inside it. All that another release needs to know is this file, and that copy's
- * command `replay RUN --out DIR [--quiet] [--verbose]`. A change to either needs a new version number (docs/reproducing.md).
+ * command `replay RUN --out DIR [--quiet] [--verbose]`. A change to either needs a new version number (docs/guides/reproducing.md).
  */
 export const ARCHIVE_SCHEMA = 'chaos.archive/1';
 

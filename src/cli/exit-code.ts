@@ -1,7 +1,7 @@
 import type { Outcome } from '../check/result.ts';
 import type { ErrorCode } from '../errors.ts';
 
-/** What the process says to its caller; the words are in docs/errors.md. 64, 69 and 70 are those of sysexits.h. */
+/** What the process says to its caller; the words are in docs/reference/errors.md. 64, 69 and 70 are those of sysexits.h. */
 export const EXIT = {
   pass: 0,
   fail: 1,

@@ -5,7 +5,7 @@ import type { FaultKind } from './fault.ts';
 import { faultKinds } from './registry.ts';
 import { FRAME_CLASSES } from './wire/frame-class.ts';
 
-/** What docs/faults.md says: every kind with its parameters, from the schemas themselves. Markdown. */
+/** What docs/reference/faults.md says: every kind with its parameters, from the schemas themselves. Markdown. */
 export function faultDocs(): string {
   const kinds = Object.values(faultKinds);
   return [

@@ -7,7 +7,7 @@ import { archiveCache } from './archive-cache.ts';
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /**
- * Directories of the package that brings `part` ready made for this platform (docs/releasing.md): in the node_modules of
+ * Directories of the package that brings `part` ready made for this platform (docs/contributing/releasing.md): in the node_modules of
  * `from`, or of a directory above it.
  */
 export function prebuilt(part: 'kernel' | 'images', from: string = packageRoot): readonly string[] {

@@ -62,7 +62,7 @@ async function makeMissing(
   }
 }
 
-/** From a package that brings images ready made (docs/releasing.md), where one has any of those that are missing. */
+/** From a package that brings images ready made (docs/contributing/releasing.md), where one has any of those that are missing. */
 async function takePrebuilt(
   missing: () => readonly string[],
   release: Release,

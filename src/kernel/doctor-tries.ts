@@ -171,7 +171,7 @@ function inScratchDirectory<T>(parent: string, use: (directory: string) => T): T
   }
 }
 
-/** The wall between whoever breaks out of a guest and this machine (docs/security.md). */
+/** The wall between whoever breaks out of a guest and this machine (docs/concepts/security.md). */
 export function confinement(
   { warp }: Pick<EmbeddedKernel, 'warp'>,
   { unconfined }: Pick<Booted, 'unconfined'>,

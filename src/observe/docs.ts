@@ -6,7 +6,7 @@ import { signalName, type Direction } from './direction.ts';
 import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
 
-/** What docs/observers.md says: every kind with its parameters and signals. Markdown. */
+/** What docs/reference/observers.md says: every kind with its parameters and signals. Markdown. */
 export function observerDocs(topology: Topology): string {
   return [
     '# Observers',

@@ -2,7 +2,7 @@ import type { Topology } from '../lab/topology.ts';
 import { watchSections } from '../observe/docs.ts';
 import { probeKinds } from './registry.ts';
 
-/** What docs/probes.md says: every kind with its parameters and signals. Markdown. */
+/** What docs/reference/probes.md says: every kind with its parameters and signals. Markdown. */
 export function probeDocs(topology: Topology): string {
   return [
     '# Probes',

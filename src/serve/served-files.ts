@@ -5,7 +5,7 @@ const TEXT = 'text/plain; charset=utf-8';
 
 /**
  * What of a directory of runs is for others to read, and as what. All else, in run directories too, is for its owner alone
- * (docs/run-directory.md) and has no address. XML goes out as text: browsers let a style sheet in it draw what it likes.
+ * (docs/reference/run-directory.md) and has no address. XML goes out as text: browsers let a style sheet in it draw what it likes.
  */
 const SERVED: readonly (readonly [name: RegExp, type: string])[] = [
   [/^report\.html$/u, 'text/html; charset=utf-8'],

@@ -4,7 +4,7 @@ import { examplesOfDocs, importWithExamples } from '../unit/docs/examples.ts';
 import { itIsAStore } from './store.ts';
 import { toyStore } from './toy-store.ts';
 
-const PAGE = 'docs/writing-a-store.md';
+const PAGE = 'docs/contributing/writing-a-store.md';
 
 describe(`the store of ${PAGE}`, () => {
   const store = toyStore();

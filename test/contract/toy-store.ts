@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 
-/** The store that docs/writing-a-store.md speaks to. */
+/** The store that docs/contributing/writing-a-store.md speaks to. */
 export function toyStore(): { server: Server; setReadOnly: (isReadOnly: boolean) => void } {
   const records = new Map<string, string[]>();
   const registers = new Map<string, string>();

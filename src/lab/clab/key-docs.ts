@@ -1,7 +1,7 @@
 import { linkUses } from './link-uses.ts';
 import { nodeKeys, TABLE_DRIVERS, type KeyUse } from './node-keys.ts';
 
-/** What docs/lab-keys.md says: every key of a node, by driver, and every type of link, from the tables. Markdown. */
+/** What docs/reference/lab-keys.md says: every key of a node, by driver, and every type of link, from the tables. Markdown. */
 export function keyDocs(): string {
   const rows = Object.entries(nodeKeys).map(([key, use]) => {
     const [netns = '', containers = ''] = TABLE_DRIVERS.map((driver) => textOf(use[driver]));

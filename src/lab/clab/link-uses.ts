@@ -3,7 +3,7 @@ import type { LinkType } from './shape.ts';
 const ALONE =
   'the interface is there (a dummy device, up), nobody answers; said by node, with what to do: add a node';
 
-/** What becomes of each type of link. Sentences for docs/lab-keys.md. */
+/** What becomes of each type of link. Sentences for docs/reference/lab-keys.md. */
 export const linkUses: Readonly<Record<LinkType, string>> = {
   brief:
     'a wire through the wire room; with `host:`, `macvlan:` or `mgmt-net:` at one end as below',

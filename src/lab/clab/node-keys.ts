@@ -1,7 +1,7 @@
 import { nested, textMap, texts } from './shape.ts';
 import type { Shape } from './shape.ts';
 
-/** What becomes of a key under a driver. Sentences for docs/lab-keys.md. */
+/** What becomes of a key under a driver. Sentences for docs/reference/lab-keys.md. */
 export type KeyUse =
   /** it is honoured, or nothing is lost without it */
   | { readonly does: string }
@@ -63,11 +63,11 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   ),
   exec: both(
     texts,
-    'run in order when the daemons of the image are ready, except for daemons that [need addresses first](../labs/README.md#exec-lines-and-daemons); one that fails makes a run inconclusive',
+    'run in order when the daemons of the image are ready, except for daemons that [need addresses first](../../labs/README.md#exec-lines-and-daemons); one that fails makes a run inconclusive',
   ),
   env: both(
     textMap,
-    'the environment of everything that the node runs; a variable that [a built-in image ignores](../labs/README.md#when-a-built-in-image-replaces-a-public-one) makes a run inconclusive',
+    'the environment of everything that the node runs; a variable that [a built-in image ignores](../../labs/README.md#when-a-built-in-image-replaces-a-public-one) makes a run inconclusive',
   ),
   'env-files': both(texts, 'read into `env`, which wins'),
   labels: each(

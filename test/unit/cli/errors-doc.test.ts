@@ -16,8 +16,8 @@ const codes: Readonly<Record<ErrorCode, true>> = {
   bug: true,
 };
 
-describe('docs/errors.md', () => {
-  const text = readFileSync(new URL('../../../docs/errors.md', import.meta.url), 'utf8');
+describe('docs/reference/errors.md', () => {
+  const text = readFileSync(new URL('../../../docs/reference/errors.md', import.meta.url), 'utf8');
   const rows = new Map(
     [...text.matchAll(/^\| `([a-z-]+)` *\| *(\d+) *\|/gm)].map((row) => [row[1], Number(row[2])]),
   );

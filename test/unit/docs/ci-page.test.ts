@@ -5,7 +5,7 @@ import { parseArgv } from '../../../src/cli/parse-argv.ts';
 import { commands } from '../../../src/cli/commands.ts';
 import { root } from './examples.ts';
 
-const text = readFileSync(`${root}docs/ci.md`, 'utf8');
+const text = readFileSync(`${root}docs/guides/ci.md`, 'utf8');
 const workflows = [...text.matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block]) =>
   yaml.load(block),
 );
@@ -29,7 +29,7 @@ async function load(words) {
   return [await leaf.load(), rest.slice(1)];
 }
 
-describe('docs/ci.md', () => {
+describe('docs/guides/ci.md', () => {
   it('has a workflow for hosted and own runners of GitHub, and one for GitLab', () => {
     assert.deepEqual(
       workflows.map((one) => one.jobs?.chaos['runs-on'] ?? one.chaos.image),

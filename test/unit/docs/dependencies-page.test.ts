@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 
 const root = new URL('../../../', import.meta.url);
 
-describe('docs/dependencies.md', () => {
-  const page = readFileSync(new URL('docs/dependencies.md', root), 'utf8');
+describe('docs/contributing/dependencies.md', () => {
+  const page = readFileSync(new URL('docs/contributing/dependencies.md', root), 'utf8');
   const { dependencies, devDependencies } = JSON.parse(
     readFileSync(new URL('package.json', root), 'utf8'),
   ) as Record<'dependencies' | 'devDependencies', Record<string, string>>;

@@ -54,7 +54,7 @@ describe('the code in docs/', () => {
   for (const what of ['a-fault', 'an-observer', 'a-probe', 'a-store', 'a-service', 'a-driver']) {
     it(`has a page that builds ${what.replace('-', ' ')} from nothing`, () => {
       const pages = [...files.values()].map(({ page }) => page);
-      assert(pages.includes(`docs/writing-${what}.md`));
+      assert(pages.includes(`docs/contributing/writing-${what}.md`));
     });
   }
 });

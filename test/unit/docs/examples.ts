@@ -25,7 +25,7 @@ export interface Example {
 /** Code blocks of docs/ that begin with a path, `// src/...ts`, by the path that they have there. */
 export function examplesOfDocs(): ReadonlyMap<string, Example> {
   const found = new Map<string, Example>();
-  for (const page of globSync('docs/*.md', { cwd: root })) {
+  for (const page of globSync('docs/**/*.md', { cwd: root })) {
     const text = readFileSync(root + page, 'utf8');
     for (const [, path = '', code = ''] of text.matchAll(/```ts\n\/\/ (\S+\.ts)\n([\s\S]*?)```/g)) {
       found.set(root + path, { page, text: code });

@@ -16,9 +16,9 @@ const lab = readTopology(readFileSync(new URL(labFile, root), 'utf8'), labFile, 
 });
 
 const pages = [
-  { file: 'docs/faults.md', text: faultDocs(), kinds: faultKinds },
-  { file: 'docs/observers.md', text: observerDocs(lab), kinds: observerKinds },
-  { file: 'docs/probes.md', text: probeDocs(lab), kinds: probeKinds },
+  { file: 'docs/reference/faults.md', text: faultDocs(), kinds: faultKinds },
+  { file: 'docs/reference/observers.md', text: observerDocs(lab), kinds: observerKinds },
+  { file: 'docs/reference/probes.md', text: probeDocs(lab), kinds: probeKinds },
 ];
 
 for (const { file, text, kinds } of pages) {

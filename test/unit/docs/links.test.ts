@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const pages = globSync(['*.md', 'docs/*.md', 'labs/README.md', 'src/**/*.md'], { cwd: root });
+const pages = globSync(['*.md', 'docs/**/*.md', 'labs/README.md', 'src/**/*.md'], { cwd: root });
 const folders = ['bench', 'docs', 'labs', 'scenarios', 'scripts', 'src', 'test'];
 
 /** As GitHub makes them of headings. */
@@ -27,7 +27,7 @@ function problemOf(page: string, link: string): string | undefined {
   return isThere ? undefined : `${page}: ${link}: no such heading`;
 }
 
-/** `src/wire/room.ts`, `test/lab/{a,b}.test.ts`, `docs/writing-*.md`; not what a reader is to write. */
+/** `src/wire/room.ts`, `test/lab/{a,b}.test.ts`, `docs/contributing/writing-*.md`; not what a reader is to write. */
 function pathsIn(text: string): readonly string[] {
   const written = [...text.matchAll(/^```ts\n\/\/ (\S+)$/gm)].map(([, path]) => path);
   const prose = text.replaceAll(/^```[\s\S]*?^```/gm, '');

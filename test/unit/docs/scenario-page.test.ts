@@ -7,10 +7,10 @@ import { expandSweep } from '../../../src/scenario/sweep.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 
 const root = new URL('../../../', import.meta.url);
-const page = readFileSync(new URL('docs/scenario.md', root), 'utf8');
+const page = readFileSync(new URL('docs/reference/scenario.md', root), 'utf8');
 const labPath = new URL('labs/two-nodes/two-nodes.clab.yml', root);
 
-describe('docs/scenario.md', () => {
+describe('docs/reference/scenario.md', () => {
   const examples = [...page.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text = '']) => text);
 
   for (const text of examples) {

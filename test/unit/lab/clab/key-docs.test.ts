@@ -6,8 +6,8 @@ import { nodeKeys, TABLE_DRIVERS } from '../../../../src/lab/clab/node-keys.ts';
 import { drivers } from '../../../../src/lab/registry.ts';
 
 describe('the page about keys of nodes', () => {
-  it('is docs/lab-keys.md (CHAOS_UPDATE_DOCS=1 writes it)', async () => {
-    const file = new URL('../../../../docs/lab-keys.md', import.meta.url).pathname;
+  it('is docs/reference/lab-keys.md (CHAOS_UPDATE_DOCS=1 writes it)', async () => {
+    const file = new URL('../../../../docs/reference/lab-keys.md', import.meta.url).pathname;
     const style = (await resolveConfig(file)) ?? {};
     const formatted = await format(keyDocs(), { ...style, filepath: file });
     if (process.env['CHAOS_UPDATE_DOCS'] !== undefined) writeFileSync(file, formatted);
