@@ -23,6 +23,7 @@ export function judgeCheck(check: PlannedCheck, context: CheckContext): CheckRes
   }
   return {
     name: check.name,
+    ...(check.formerly !== undefined && { formerly: check.formerly }),
     form: check.form,
     ...finding,
     outcome: known !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,

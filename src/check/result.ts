@@ -37,6 +37,8 @@ export interface VerdictAxis {
 export type CheckOutcome = Verdict | 'known';
 
 export interface CheckResult {
+  /** Earlier names of the check. Absent if it was never renamed. */
+  readonly formerly?: readonly string[];
   readonly name: string;
   readonly form: 'always' | 'never' | 'back' | 'eventually' | 'that' | 'settled';
   readonly outcome: CheckOutcome;

@@ -4,6 +4,7 @@ import { comparedMeasures } from './compared-measures.ts';
 import type { ComparedRuns, ComparedScenario, Comparison, ScenarioName } from './comparison.ts';
 import { variantKey } from './latest-results.ts';
 import { missingEvidence, withoutRedefined } from './missing-evidence.ts';
+import { checkRenamer } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 import { withSignificance } from './significance.ts';
 import { unrepeatable } from './unrepeatable.ts';
@@ -18,7 +19,8 @@ export interface CompareOptions {
 
 /** Compares two sets of runs, scenario by scenario. Both are ordered oldest first. */
 export function compareRuns(before: Runs, after: Runs, { tolerance }: CompareOptions): Comparison {
-  const [old, young] = [runsByScenario(before), runsByScenario(after)];
+  const renamed = checkRenamer([...before, ...after]);
+  const [old, young] = [runsByScenario(before.map(renamed)), runsByScenario(after.map(renamed))];
   const onlyIn = (own: typeof old, others: typeof old): ScenarioName[] =>
     [...own].flatMap(([key, [run]]) => {
       if (run === undefined || others.has(key)) return [];
@@ -72,7 +74,8 @@ function compareScenario(before: Runs, after: Runs, tolerance: number): Compared
 /** The same events give other results when the scenario's checks or measures have changed. */
 function identityOf({ digest, outcome, checks, measures }: RunEntry): string {
   const values = measures.map(({ name, value }) => [name, value]);
-  return JSON.stringify([digest, outcome, checks, values]);
+  const outcomes = checks.map((check) => [check.name, check.outcome]);
+  return JSON.stringify([digest, outcome, outcomes, values]);
 }
 
 /** Identical runs in the warp clock are one sample. The newest of them is kept. */

@@ -9,6 +9,7 @@ import { variantKey } from './latest-results.ts';
 import { inconclusiveRuns } from './missing-evidence.ts';
 import { newestNight } from './nights.ts';
 import type { NotRun } from './page-data.ts';
+import { checkRenamer } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 
 /** One regression is enough for 'worse', even if other results are unknown. */
@@ -39,8 +40,16 @@ export interface RunSet {
 type Objected = Finding & Pick<Objection, 'kind'>;
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
-export function gateOf(given: RunSet, candidate: RunSet, options: CompareOptions): Gate {
-  const baseline = withoutCandidate(given, candidate);
+export function gateOf(
+  givenBaseline: RunSet,
+  givenCandidate: RunSet,
+  options: CompareOptions,
+): Gate {
+  const earlier = withoutCandidate(givenBaseline, givenCandidate);
+  // Renames are resolved over all runs, because the rules below also compare single batches.
+  const renamed = checkRenamer([...earlier.runs, ...givenCandidate.runs]);
+  const baseline = { ...earlier, runs: earlier.runs.map(renamed) };
+  const candidate = { ...givenCandidate, runs: givenCandidate.runs.map(renamed) };
   const comparison = compareRuns(baseline.runs, candidate.runs, options);
   const all = [
     ...objections(comparison),

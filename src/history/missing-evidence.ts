@@ -4,6 +4,7 @@ import { outcomesOf } from './compared-checks.ts';
 import { comparableValue, measuresByName } from './compared-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
 import { newestNight } from './nights.ts';
+import { ambiguousRenames } from './renamed-checks.ts';
 import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 
 type Runs = readonly RunEntry[];
@@ -25,6 +26,7 @@ export function missingEvidence(
   if (old.length === 0 || young.length === 0) return missing;
   return [
     ...missing,
+    ...ambiguousRenames([...before, ...after]),
     ...missingChecks(old, young),
     ...redefinedMeasures(old, young),
     ...missingMeasures(withoutRedefined(old, young), young, tolerance),

@@ -2,6 +2,7 @@ import { max, mean, min } from 'simple-statistics';
 import { groupBy } from '../group-by.ts';
 import { latestResults, variantKey, type LiveHistory } from './latest-results.ts';
 import { nightsOf } from './nights.ts';
+import { checkRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** A gauge of OpenMetrics: the one kind that the older format of Prometheus' text files knows under the same name. */
@@ -35,7 +36,7 @@ const UNITS: Readonly<Record<string, readonly [unit: string, factor: number]>> =
 export function openMetrics(history: LiveHistory): string {
   const night = nightsOf(history.runs, history.notRun).at(-1);
   const { runs, notRun, running } = latestResults(history);
-  const all = [...groupBy(runs, variantKey).values()];
+  const all = [...groupBy(runs.map(checkRenamer(history.runs)), variantKey).values()];
   const results: readonly Result[] = [
     ...runs.map((of) => ({ of, outcome: of.outcome })),
     ...notRun.map((of) => ({ of, outcome: 'not-run' as const })),

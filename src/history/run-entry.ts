@@ -36,7 +36,7 @@ export interface RunEntry {
   readonly answer?: string;
   /** it came to its end, with the faults that were asked for, on a machine that kept up: of others no measure is known */
   readonly isAsAsked: boolean;
-  readonly checks: readonly Pick<ReportCheck, 'name' | 'outcome'>[];
+  readonly checks: readonly EntryCheck[];
   /** value null: not known in this run, or of a run that is not the one that was asked for */
   readonly measures: readonly EntryMeasure[];
   /** SHA-256 of events.ndjson: with the same seed and `madeOf`, in the warp clock, another one is a fault of chaos; '': not known */
@@ -46,6 +46,11 @@ export interface RunEntry {
   readonly plan?: string;
   /** what could make its result another: name -> version or digest. What is not known is absent, and never the same */
   readonly madeOf: Readonly<Record<string, string>>;
+}
+
+export interface EntryCheck extends Pick<ReportCheck, 'name' | 'outcome'> {
+  /** Earlier names of the check. Absent if it was never renamed. */
+  readonly formerly?: readonly string[];
 }
 
 export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'value'> {
@@ -83,7 +88,11 @@ export function runEntry(report: Report, directory: string, page: string | null)
     file: run.file,
     ...(run.why.startsWith('replay of ') && { isReplay: true }),
     isAsAsked: isMeasured,
-    checks: report.checks.map(({ name, outcome }) => ({ name, outcome })),
+    checks: report.checks.map(({ name, outcome, formerly }) => ({
+      name,
+      outcome,
+      ...(formerly !== undefined && { formerly }),
+    })),
     measures: report.measures.map((measure) => {
       const { name, unit, value, better = null, answered } = measure;
       const status = isMeasured ? (measure.status ?? statusFromNotes(measure)) : 'unknown';
@@ -143,7 +152,6 @@ export function unjudgedEntry(run: RunFile, directory: string, reason: string): 
     ...{ id: run.id, directory, report: null, scenario: plan.name, about: plan.about },
     variant: variantOf({ variant: variantOfRun(run), noFaults: run.noFaults }),
     ...{ file: plan.file, seed: plan.seed, clock: run.clock, digest: '' },
-    ...{ seed: plan.seed, clock: run.clock, digest: '' },
     ...{ startedAt: run.startedAt, invokedAt: run.invokedAt ?? run.startedAt },
     ...{ durationMs: 0, wallMs: null, outcome: 'unfinished', reason, isAsAsked: false },
     ...{ checks: [], measures: [], madeOf: madeOf(run) },

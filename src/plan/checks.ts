@@ -7,6 +7,7 @@ import type { ExpectData, MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import { conditionAt } from './conditions.ts';
 import { convergenceMeasure } from './convergence-measure.ts';
+import { withFormerNames, type PlacedCheck } from './former-names.ts';
 import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedMeasure } from './plan.ts';
 import { isIn, lengthAt } from './plan-context.ts';
 import type { WatchedContext } from './plan-context.ts';
@@ -78,15 +79,16 @@ export function checksOf(context: WatchedContext, windows: Windows): readonly Pl
     const path = ['expect', index];
     const form = expectForms.find((key) => expect[key] !== undefined);
     if (form === undefined || !isIn(context, [...path, 'only'], expect.only)) return [];
-    return checkOf(context, windows, path, form, expect);
+    return checkOf(context, windows, path, form, expect).map((one) => ({ ...one, entry: index }));
   });
   const names = new Set<string>();
-  return checks.map((check) => {
+  const placed = checks.map(({ check, ...place }): PlacedCheck => {
     let { name } = check;
     for (let n = 2; names.has(name); n++) name = `${check.name} (${String(n)})`;
     names.add(name);
-    return { ...check, name };
+    return { ...place, check: { ...check, name } };
   });
+  return withFormerNames(context, placed);
 }
 
 /** As long as what is back must be seen to be well, where the file says nothing. */
@@ -100,7 +102,7 @@ function checkOf(
   path: YamlPath,
   form: ExpectForm,
   expect: ExpectData,
-): readonly PlannedCheck[] {
+): readonly Omit<PlacedCheck, 'entry'>[] {
   const condition = conditionAt(context, [...path, form], expect[form] ?? '');
   const position = context.scenario.document.positionOf(path);
   const base = (
@@ -116,11 +118,17 @@ function checkOf(
     case 'always': {
       const budget = budgetOf(context, [...path, 'budget'], expect);
       const during = windows.during([...path, 'during'], expect.during ?? 'run');
-      return during.map(({ window, step }) => ({ ...base(step), form, during: window, budget }));
+      return during.map(({ window, step }) => ({
+        step,
+        check: { ...base(step), form, during: window, budget },
+      }));
     }
     case 'never': {
       const during = windows.during([...path, 'during'], expect.during ?? 'run');
-      return during.map(({ window, step }) => ({ ...base(step), form, during: window }));
+      return during.map(({ window, step }) => ({
+        step,
+        check: { ...base(step), form, during: window },
+      }));
     }
     case 'back':
     case 'eventually': {
@@ -130,11 +138,11 @@ function checkOf(
         fallbackNs: form === 'back' ? BACK_HOLD_NS : 0,
       });
       if (of === undefined || withinNs === undefined || holdNs === undefined) return [];
-      return [{ ...base(null), form, of, withinNs, holdNs }];
+      return [{ step: null, check: { ...base(null), form, of, withinNs, holdNs } }];
     }
     case 'that': {
       const at = windows.moment([...path, 'at'], expect.at ?? '');
-      return at === undefined ? [] : [{ ...base(null), form, at }];
+      return at === undefined ? [] : [{ step: null, check: { ...base(null), form, at } }];
     }
     default:
       return form satisfies never;

@@ -205,6 +205,8 @@ export interface PlannedBudget {
 
 interface PlannedCheckBase {
   readonly name: string;
+  /** Earlier names, as runs stored them. Absent if the check was never renamed. */
+  readonly formerly?: readonly string[];
   readonly text: string;
   readonly expression: Expression;
   readonly known: string | null;

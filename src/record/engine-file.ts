@@ -22,8 +22,9 @@ export function engineFileText(run: RunFile): string {
   const { answers: _answers, ...plan } = run.plan;
   const { drawing: _drawing, ...lab } = plan.topology;
   const topology = { ...lab, file: '' };
+  const checks = plan.checks.map(({ formerly: _formerly, ...check }) => check);
   const file: EngineFile = {
-    plan: { ...plan, file: '', about: '', topology },
+    plan: { ...plan, file: '', about: '', topology, checks },
     ...{ kernel, clock, driver, noFaults, pauseAt },
     ...(images !== undefined && { images }),
     // On the warp clock the kernel gets this time instead, because reading it would change the run.

@@ -156,6 +156,7 @@ function checkFacts(source: ReportSource, histories: SignalHistories): ReportChe
   const first = source.result.checks.find((check) => check.outcome === 'fail');
   return source.result.checks.map((check) => ({
     name: check.name,
+    ...(check.formerly !== undefined && { formerly: [...check.formerly] }),
     form: check.form,
     outcome: check.outcome,
     expected: check.expected,

@@ -65,6 +65,7 @@ const run: z.ZodType<ReportRun> = z.strictObject({
 
 const check: z.ZodType<ReportCheck> = z.strictObject({
   name: z.string(),
+  formerly: z.array(z.string()).optional().describe('earlier names of the check'),
   form: z.enum(['always', 'never', 'back', 'eventually', 'that', 'settled']),
   outcome: z.enum(['pass', 'fail', 'inconclusive', 'known']),
   expected: z.string(),

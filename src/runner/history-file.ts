@@ -53,6 +53,8 @@ export interface UnreadableLine {
 /** What runs have in common with many others: it has a line of its own, or the file would be five times as long. */
 type Kind = Pick<RunEntry, 'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf'> & {
   readonly checks: readonly string[];
+  /** the earlier names of each check, by index; absent if no check was renamed */
+  readonly formerly?: readonly (readonly string[])[];
   /** older versions wrote no direction and no definition */
   readonly measures: readonly (readonly [
     name: string,
@@ -133,12 +135,18 @@ function entryOf(own: OwnPart | undefined, kind: Kind | undefined): RunEntry | u
   const lists = [own?.outcomes, own?.values, kind?.checks, kind?.measures, kind?.variant];
   if (own === undefined || kind === undefined || !lists.every(Array.isArray)) return undefined;
   const { outcomes, values, details, ...rest } = own;
+  const { formerly: formerNames, ...common } = kind;
   const run: RunEntry = {
     ...rest,
-    ...kind,
+    ...common,
     checks: kind.checks.map((name, i) => {
       const outcome = outcomes[i];
-      return { name, outcome: CHECK_OUTCOMES.find((one) => one === outcome) ?? 'inconclusive' };
+      const formerly = formerNames?.[i];
+      return {
+        name,
+        outcome: CHECK_OUTCOMES.find((one) => one === outcome) ?? 'inconclusive',
+        ...(isNameList(formerly) && { formerly }),
+      };
     }),
     measures: kind.measures.map(([name, unit, better = null, definition], i): EntryMeasure => {
       const value = values[i] ?? null;
@@ -158,6 +166,10 @@ function entryOf(own: OwnPart | undefined, kind: Kind | undefined): RunEntry | u
 }
 
 const CHECK_OUTCOMES = ['pass', 'fail', 'known'] as const;
+
+function isNameList(names: unknown): names is readonly string[] {
+  return Array.isArray(names) && names.length > 0 && names.every((one) => typeof one === 'string');
+}
 
 function isNotRun(entry: Partial<NotRun> | null | undefined): entry is NotRun {
   const texts = [entry?.scenario, entry?.invokedAt, entry?.reason];
@@ -185,6 +197,9 @@ export function linesOfRun({ run, ...line }: RunLine, known: Set<string>): reado
     ...{ scenario, about, variant, clock, madeOf },
     ...(file !== undefined && { file }),
     checks: checks.map(({ name }) => name),
+    ...(checks.some(({ formerly }) => formerly !== undefined) && {
+      formerly: checks.map(({ formerly = [] }) => formerly),
+    }),
     measures: measures.map(({ name, unit, better, definition = null }) => [
       name,
       unit,

@@ -170,7 +170,7 @@ function withDirections(report: Report, directory: string): Report {
 }
 
 /** Part of every stamp. Raise it when entries get new fields, so that the reports of existing runs are read again. */
-const ENTRY_REVISION = 2;
+const ENTRY_REVISION = 3;
 
 function stampOf(path: string): string | undefined {
   const found = ifThere(undefined, () => statSync(path, { throwIfNoEntry: false }));

@@ -1,5 +1,14 @@
 import { z } from 'zod';
-import { condition, figure, length, moment, number, only, windowText } from './schema-text.ts';
+import {
+  condition,
+  figure,
+  length,
+  moment,
+  number,
+  oneOrMore,
+  only,
+  windowText,
+} from './schema-text.ts';
 
 export const measureForms = [
   'time',
@@ -44,6 +53,7 @@ export interface BudgetData {
 
 export interface ExpectData {
   readonly name?: string | undefined;
+  readonly formerly?: readonly string[] | undefined;
   readonly always?: string | undefined;
   readonly back?: string | undefined;
   readonly eventually?: string | undefined;
@@ -94,6 +104,11 @@ export const measureSchema: z.ZodType<MeasureData> = z
 export const expectSchema: z.ZodType<ExpectData> = z
   .strictObject({
     name: z.string().min(1).optional().describe('names the test case; default: the condition'),
+    formerly: oneOrMore(z.string().min(1))
+      .optional()
+      .describe(
+        'earlier names of this check, so that runs stored under these names still match it',
+      ),
     always: condition.optional().describe('holds all the time, within its budget'),
     back: condition
       .optional()

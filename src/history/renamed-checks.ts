@@ -1,0 +1,73 @@
+import { listText } from '../check/words.ts';
+import { groupBy } from '../group-by.ts';
+import type { MissingEvidence } from './comparison.ts';
+import { variantKey } from './latest-results.ts';
+import type { EntryCheck, RunEntry } from './run-entry.ts';
+
+type Runs = readonly RunEntry[];
+
+/** All names that `formerly:` connects, directly or through several renames. */
+interface Rename {
+  readonly names: ReadonlySet<string>;
+  /** the name in the newest run that has the check */
+  readonly current: string;
+  /** the names that one run uses for different checks; empty if there is no such run */
+  readonly ambiguous: readonly string[];
+}
+
+/**
+ * Returns a function that gives each check of a run the name that it has in the last of `runs`. It does not matter which
+ * run declares the rename. Ambiguous names stay as they are, and `ambiguousRenames` reports them.
+ */
+export function checkRenamer(runs: Runs): (run: RunEntry) => RunEntry {
+  const currentNames = new Map(
+    [...groupBy(runs, variantKey)].map(([key, own]) => {
+      const pairs = renamesOf(own)
+        .filter(({ ambiguous }) => ambiguous.length === 0)
+        .flatMap(({ names, current }) => [...names].map((name) => [name, current] as const));
+      return [key, new Map(pairs)];
+    }),
+  );
+  return (run) => {
+    const names = currentNames.get(variantKey(run));
+    if (names === undefined || names.size === 0) return run;
+    const checks = run.checks.map((check): EntryCheck => {
+      const name = names.get(check.name);
+      return name === undefined ? check : { name, outcome: check.outcome };
+    });
+    return { ...run, checks };
+  };
+}
+
+/**
+ * Lists the renames that would merge two different checks, so that the gate does not pass on the results of the wrong one.
+ * @param runs of one scenario and variant
+ */
+export function ambiguousRenames(runs: Runs): readonly MissingEvidence[] {
+  return renamesOf(runs)
+    .filter(({ ambiguous }) => ambiguous.length > 0)
+    .map(({ current, ambiguous }) => {
+      const names = listText(ambiguous.map((name) => `'${name}'`));
+      const why = `'formerly' makes ${names} one check, but some runs have them as separate checks`;
+      return { what: current, why };
+    });
+}
+
+function renamesOf(runs: Runs): readonly Rename[] {
+  const groups = new Map<string, ReadonlySet<string>>();
+  for (const { name, formerly = [] } of runs.flatMap(({ checks }) => checks)) {
+    if (formerly.every((former) => groups.get(name)?.has(former) === true)) continue;
+    const merged = new Set([name, ...formerly].flatMap((one) => [...(groups.get(one) ?? [one])]));
+    for (const one of merged) groups.set(one, merged);
+  }
+  return [...new Set(groups.values())].map((names) => {
+    const used = runs.map(({ checks }) =>
+      checks.map(({ name }) => name).filter((name) => names.has(name)),
+    );
+    return {
+      names,
+      current: used.flat().at(-1) ?? '',
+      ambiguous: used.find((own) => own.length > 1) ?? [],
+    };
+  });
+}

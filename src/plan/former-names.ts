@@ -1,0 +1,73 @@
+import type { YamlPath } from '../scenario/yaml.ts';
+import type { PlanContext } from './plan-context.ts';
+import type { PlannedCheck } from './plan.ts';
+
+/** A planned check, with the `expect` entry and the step that it was made for. */
+export interface PlacedCheck {
+  readonly check: PlannedCheck;
+  /** the index in `expect` */
+  readonly entry: number;
+  readonly step: string | null;
+}
+
+/** The checks that chaos adds to a run by itself. */
+const BUILT_IN_CHECKS: readonly string[] = ['settled', 'no crashes', 'runs again'];
+
+/**
+ * Adds the names from `formerly:` to the checks, in the form in which earlier runs stored them. A former name must identify
+ * exactly one check. Otherwise the results of one check would be used as evidence for another.
+ */
+export function withFormerNames(
+  { scenario, problems }: PlanContext,
+  placed: readonly PlacedCheck[],
+): readonly PlannedCheck[] {
+  const entries = scenario.data.expect ?? [];
+  // Entries that `only:` leaves out count too, so that the file is valid for every variant or for none.
+  const current = new Map<string, number>([
+    ...entries.flatMap(({ name }, entry) => (name === undefined ? [] : [[name, entry] as const])),
+    ...placed.map(({ check, entry }) => [check.name, entry] as const),
+  ]);
+  const claimed = new Set<string>();
+  for (const [entry, { formerly = [] }] of entries.entries()) {
+    const steps = placed.filter((one) => one.entry === entry).map(({ step }) => step);
+    for (const [index, former] of formerly.entries()) {
+      const names = new Set([former, ...steps.flatMap((step) => storedNames(former, step))]);
+      const conflict = [...names]
+        .map((name) => conflictOf(name, entry, current, claimed))
+        .find((message) => message !== undefined);
+      if (conflict !== undefined) {
+        const key: YamlPath = ['expect', entry, 'formerly'];
+        problems.add(scenario.document.has([...key, index]) ? [...key, index] : key, conflict, {
+          hint: "'formerly' lists the earlier names of one check, which no check may use any more",
+        });
+      }
+      for (const name of names) claimed.add(name);
+    }
+  }
+  return placed.map(({ check, entry, step }) => {
+    const formerly = (entries[entry]?.formerly ?? []).flatMap((name) => storedNames(name, step));
+    return formerly.length === 0 ? check : { ...check, formerly };
+  });
+}
+
+function conflictOf(
+  name: string,
+  entry: number,
+  current: ReadonlyMap<string, number>,
+  claimed: ReadonlySet<string>,
+): string | undefined {
+  const subject = `the former name '${name}'`;
+  if (BUILT_IN_CHECKS.includes(name)) return `${subject} is the name of a built-in check`;
+  const owner = current.get(name);
+  if (owner !== undefined) {
+    return `${subject} is the current name of ${owner === entry ? 'this' : 'another'} check`;
+  }
+  return claimed.has(name) ? `${subject} is listed twice` : undefined;
+}
+
+/** The number that distinguishes checks of the same name comes after the step: `always ping.ok[cut] (2)`. */
+function storedNames(former: string, step: string | null): readonly string[] {
+  if (step === null) return [former];
+  const numbered = former.replace(/ \(\d+\)$/u, (number) => `[${step}]${number}`);
+  return [`${former}[${step}]`, ...(numbered === former ? [] : [numbered])];
+}
