@@ -1,7 +1,7 @@
 name: anycast-drain
 about: >
-  Two sites announce one address, and an operator wants the users of one site gone from it. Which method moves them, how soon, and
-  what becomes of their sessions?
+  Two sites announce the same anycast address, and an operator wants to drain one site. Which method moves the users, how
+  quickly, and what happens to their TCP sessions?
 tags: [routing]
 
 lab: ../labs/anycast-sites/anycast-sites.clab.yml
@@ -11,7 +11,7 @@ observe:
   peers: { bgp: {} }
 
 probes:
-  # new connections, which are good only while the users' own site answers
+  # These probes open new connections. A request succeeds only if the server at the users' own site answers.
   at-a:
     tcp: &ask
       from: users-a
@@ -24,7 +24,7 @@ probes:
   anywhere: { icmp: { from: users-a, to: 192.0.2.2, rate: 50/s } }
   session-a: { tcp: &session { <<: *ask, expect: server, session: true, rate: 2/s } }
   session-b: { tcp: { <<: *session, from: users-b } }
-  # to server-a's own address, as after a redirect or an answer of DNS
+  # This session uses the unicast address of server-a, as a client would after a redirect or a DNS lookup.
   unicast: { tcp: { <<: *session, to: 10.0.0.11 } }
   stretched: { tcp: { <<: *session, to: 10.0.0.100 } }
 
@@ -51,7 +51,7 @@ timeline:
       node: server-b
       vtysh: [router bgp, address-family ipv4, neighbor 10.0.0.2 route-map longer out]
       undo: [router bgp, address-family ipv4, no neighbor 10.0.0.2 route-map longer out]
-  # r-a gives its server's routes a higher local preference
+  # r-a gives routes from its own server a higher local preference.
   - id: prepend-a
     after: prepend-b + 3s
     for: 3s
@@ -83,7 +83,7 @@ measure:
   graceful-stayed: { time: at-a.answered, during: graceful, better: lower }
   withdraw-stayed: { time: at-a.answered, during: withdraw, better: lower }
   vrrp-unowned: { time: vip.masters == 0, during: vrrp }
-  # each with the way back
+  # Each window also covers the return of the traffic after the step ends.
   prepend-b-resets: { count: session-b.session == reset, during: prepend-b + 3s }
   prepend-a-resets: { count: session-a.session == reset, during: prepend-a + 3s }
   graceful-resets: { count: session-a.session == reset, during: graceful + 3s }
@@ -91,8 +91,9 @@ measure:
   vrrp-resets: { count: stretched.session == reset, during: vrrp + 6s }
 
 answer: >
-  New connections left the site {graceful-stayed} after a graceful shutdown and {withdraw-stayed} after a withdrawal. There and back, a
-  session was reset {graceful-resets} and {withdraw-resets} times, and {vrrp-resets} times on a stretched VLAN
+  New connections left the site {graceful-stayed} after a graceful shutdown and {withdraw-stayed} after a route withdrawal. Session
+  resets, including the move back: {graceful-resets} with graceful shutdown, {withdraw-resets} with withdrawal, and {vrrp-resets}
+  with VRRP on a stretched VLAN
 
 expect:
   - name: the address stays reachable
@@ -101,6 +102,7 @@ expect:
   - name: a session to the server's own address survives
     always: unicast.lost == 0
     during: run
-  - name: draining site a leaves the sessions of site b alone
+  - name: draining site A does not affect site B sessions
+    formerly: draining site a leaves the sessions of site b alone
     always: session-b.session == open
     during: prepend-a.start .. vrrp.end

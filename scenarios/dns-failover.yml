@@ -1,7 +1,7 @@
 name: dns-failover
 about: >
-  A site drops off the network, and a DNS server that checks its health answers with the other one. How long until clients
-  have moved: those that honour the TTL, those that pin an address, and those that resolve once?
+  A site becomes unreachable, and a DNS server with health checks starts to return the address of the other site. How long do
+  clients take to move if they honor the TTL, if they pin an address for a fixed time, or if they resolve the name only once?
 tags: [dns]
 
 lab:
@@ -9,10 +9,10 @@ lab:
   env: { TTL: $ttl }
 
 params:
-  ttl: { default: 30, about: 'of the record, in seconds' }
-  pin: { default: 10m, about: 'how long clients that pin keep an address' }
-  at: { default: 5s, about: 'when site a goes; its health is checked every 5 s' }
-  outage: { default: 11m, about: 'how long site a is away' }
+  ttl: { default: 30, about: 'TTL of the DNS record, in seconds' }
+  pin: { default: 10m, about: 'how long pinning clients keep an address' }
+  at: { default: 5s, about: 'when site A fails (the health check runs every 5 s)' }
+  outage: { default: 11m, about: 'how long site A is unreachable' }
 
 probes:
   uncached:
@@ -47,18 +47,21 @@ measure:
   once-moved: { max: once.moved, during: away, better: higher }
 
 answer: >-
-  The answer changed after {detected}. The dead site still had clients that honour the TTL for {honouring-100}, and clients that
-  pin for {pinning-100}; of those that resolve once {once-moved} moved
+  The DNS answer changed after {detected}. The last client left the failed site after {honouring-100} when clients honor the TTL,
+  and after {pinning-100} when they pin the address. When clients resolve only once, {once-moved} moved
 
 expect:
-  - name: the server answers with the other site
+  - name: the DNS server returns the other site within 25 s
+    formerly: the server answers with the other site
     eventually: uncached.share["b"] == 100%
     of: away.start
     within: 25s
-  - name: clients that honour the TTL move
+  - name: clients that honor the TTL move to site B
+    formerly: clients that honour the TTL move
     that: honouring.share["b"] == 100%
     at: away.end
-  - name: clients that resolve once move
+  - name: clients that resolve only once move to site B
+    formerly: clients that resolve once move
     that: once.share["b"] == 100%
     at: away.end
-    known: 'they never ask again'
+    known: these clients never repeat the DNS lookup

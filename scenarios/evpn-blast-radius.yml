@@ -1,7 +1,7 @@
 name: evpn-blast-radius
 about: >
-  One VLAN at two sites, joined by a trunk or by EVPN over VXLAN. A host at site a floods it, claims to be the root bridge, and takes
-  the addresses of a host at site b. Which of these faults reach site b?
+  One VLAN spans two sites, connected by a trunk or by EVPN over VXLAN. A host at site A floods the VLAN, claims to be the STP root
+  bridge, and uses the MAC and IP addresses of a host at site B. Which of these faults reach site B?
 tags: [routing]
 
 lab:
@@ -12,7 +12,7 @@ params:
   interconnect:
     default: evpn
     choices: [trunk, guarded-trunk, evpn, evpn-no-flood]
-    about: 'what joins the sites; guarded: with a BPDU filter and storm control'
+    about: 'how the sites are connected (guarded-trunk adds a BPDU filter and storm control)'
 
 observe:
   flood: { traffic: { links: [b1~leaf-b] } }
@@ -22,7 +22,7 @@ probes:
   between-sites: { icmp: { from: a1, to: b2, rate: 10/s } }
   within-b: { icmp: { from: b1, to: b2, rate: 10/s } }
   to-quiet: { icmp: { from: a1, to: quiet, rate: 1/s } }
-  # a leaf announces the IP addresses of the hosts that speak to it, as they do to their gateway
+  # A leaf announces a host's IP address only after the host has sent traffic to it. These probes simulate normal gateway traffic.
   gateway-a1: { icmp: { from: a1, to: 10.0.0.1, rate: 1/s } }
   gateway-b2: { icmp: { from: b2, to: 10.0.0.2, rate: 1/s } }
 
@@ -65,10 +65,12 @@ measure:
   quiet-unreachable: { time: not to-quiet.answered, during: baseline }
 
 answer: >
-  Broadcasts reached site b at {broadcast-at-b}, and it followed a rogue root for {rogue-root-at-b}. Two of its own hosts lost each
-  other for {mac-outage} to a duplicate MAC address at site a, and for {ip-outage} to a duplicate IP address
+  Broadcasts reached site B at {broadcast-at-b}, and site B accepted a rogue root bridge for {rogue-root-at-b}. Traffic between two
+  site B hosts was down for {mac-outage} because of a duplicate MAC address at site A, and for {ip-outage} because of a duplicate
+  IP address
 
 expect:
-  - name: site b serves itself through the storms
+  - name: traffic within site B is not affected by the storms
+    formerly: site b serves itself through the storms
     always: within-b.ok
     during: broadcast.start .. unicast.end

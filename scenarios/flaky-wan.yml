@@ -1,7 +1,7 @@
 name: flaky-wan
 about: >
-  Two sites share one layer-2 link, and a firewall pair is split over them. The link gets flaky but not down: bursts of
-  loss, then flaps, then it loses one direction. Do both firewalls become master, for how long, and what do users see?
+  Two sites share a layer 2 link, and each site has one firewall of a VRRP pair. The link becomes flaky but stays up: first
+  burst loss, then flapping, then one-way loss. Do both firewalls become master, for how long, and how are users affected?
 tags: [nightly]
 
 lab:
@@ -9,14 +9,14 @@ lab:
   env: { ADVERT: $advert in s, GARP_DELAY: $garp-delay in s }
 
 params:
-  loss: { default: 30%, min: 0%, max: 100%, about: 'mean loss in each direction, in bursts' }
-  burst: { default: 200ms, min: 10ms, about: 'mean length of a burst' }
+  loss: { default: 30%, min: 0%, max: 100%, about: 'mean burst loss in each direction' }
+  burst: { default: 200ms, min: 10ms, about: 'mean duration of a loss burst' }
   advert: { default: 1s, min: 100ms, max: 10s, about: 'VRRP advertisement interval' }
   garp-delay:
     default: 5s
     min: 0s
     max: 60s
-    about: "after which a master that heard a lesser one repeats its gratuitous ARP; whole seconds, 5s is keepalived's default"
+    about: "delay before the master repeats its gratuitous ARP after a lower-priority advertisement, in whole seconds (keepalived's default is 5s)"
 
 groups:
   site-a: site=a
@@ -28,14 +28,14 @@ observe:
   core: { ospf: {} }
   dci: { link: { link: dci } }
 
-# users-*: one way, there. ping-*: there and back
+# The users-* probes test one direction, from client to server. The ping-* probes test the round trip.
 probes:
   users-a: { udp: { from: client-a, to: server, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }
   users-b: { udp: { from: client-b, to: server, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }
   ping-a: { icmp: { from: client-a, to: server, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }
   ping-b: { icmp: { from: client-b, to: server, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }
 
-# t = 0 is when all of this has held for ten seconds
+# The timeline starts (t = 0) when all of these conditions have been true for 10 seconds.
 ready:
   within: 120s
   hold: 10s
@@ -61,7 +61,7 @@ timeline:
     for: 1m
     flap: { on: 4s, off: 4s }
     black-hole: { link: dci }
-  # site b goes deaf: it still reaches site a, and hears nothing
+  # One-way loss: site B can still send to site A, but receives nothing.
   - id: deaf
     after: flapping + 30s
     for: 45s
@@ -86,52 +86,60 @@ measure:
 answer:
   - when: 'dual-master["deaf"] > 0s and dual-master["flapping"] > 0s and dual-master["bursts"] > 0s'
     say: >
-      Both firewalls were master for {dual-master[deaf]} while site b was deaf, for {dual-master[flapping]} in flaps, and for
-      {dual-master[bursts]} in bursts of loss. Users of site a were not served for {not-served-a} in all, those of site b for
-      {not-served-b}
+      Both firewalls were master for {dual-master[deaf]} during one-way loss toward site B, for {dual-master[flapping]} during
+      flapping, and for {dual-master[bursts]} during burst loss. The total outage was {not-served-a} for site A users and
+      {not-served-b} for site B users
   - when: 'dual-master["deaf"] == 0s and dual-master["flapping"] == 0s and dual-master["bursts"] == 0s'
     say: >
-      Only one firewall was master at a time. Users of site a were not served for {not-served-a} in all, those of site b for
-      {not-served-b}
+      Only one firewall was master at a time. The total outage was {not-served-a} for site A users and {not-served-b} for site B
+      users
   - >
-    Both firewalls were master for {dual-master[bursts]} in bursts of loss, {dual-master[flapping]} in flaps, and
-    {dual-master[deaf]} while site b was deaf. Users of site a were not served for {not-served-a} in all, those of site b for
-    {not-served-b}
+    Both firewalls were master for {dual-master[bursts]} during burst loss, for {dual-master[flapping]} during flapping, and for
+    {dual-master[deaf]} during one-way loss toward site B. The total outage was {not-served-a} for site A users and {not-served-b}
+    for site B users
 
 expect:
-  - name: two masters in bursts stay within their budget
+  - name: time with two masters during burst loss is within budget
+    formerly: two masters in bursts stay within their budget
     always: gw.masters <= 1
     during: bursts
     budget: { longest: 5 * $advert, total: 30s }
-  - name: two masters in flaps stay within their budget
+  - name: time with two masters during flapping is within budget
+    formerly: two masters in flaps stay within their budget
     always: gw.masters <= 1
     during: flapping
     budget: { longest: 5 * $advert, total: 30s }
-  - name: never without a master
+  - name: there is always a master
+    formerly: never without a master
     always: gw.masters >= 1
     during: run
     budget: { longest: 1s }
-  # Their firewall, router and server are all in site a: they do not need the link. But a backup that is master for 40 ms
-  # says so to site a as well; its ARP comes after the advert that the true master answers, so it has the last word
-  # until $garp-delay is over, and the users of site a go through the flaky link. A short time with two masters costs
-  # them more than a long one, in which the next advert is answered.
-  - name: the blackout of users of site a stays within its budget
+  # Site A users do not need the inter-site link: their firewall, router and server are all in site A. They still see outages.
+  # When the backup becomes master, even for 40 ms, it sends an advertisement and then a gratuitous ARP to both sites. The real
+  # master answers the advertisement, but the backup's ARP arrives later and wins. Site A traffic then crosses the flaky link
+  # until the master repeats its ARP after $garp-delay. A short episode with two masters therefore causes a longer outage than
+  # a long episode, in which the master also answers the next advertisement.
+  - name: outage for site A users is within budget
+    formerly: the blackout of users of site a stays within its budget
     always: ping-a.ok
     during: run
     budget: { longest: 4 * $garp-delay, total: 60s }
-  # fw-b is master, and what users of site b send does arrive; but two masters announce their network, and the server's
-  # router sends the answers to the nearer one
-  - name: users of site b are served while their own firewall is master
+  # fw-b is master, and packets from site B users reach the server. However, both masters announce the client network, and the
+  # server's router sends the replies to the nearer one, fw-a.
+  - name: site B users reach the server while their own firewall is master
+    formerly: users of site b are served while their own firewall is master
     always: ping-b.ok
     during: deaf.start + 10s .. deaf.end
     budget: { total: 5s }
-    known: the answers go to the nearer of two masters, in site a, and are lost on the link
-  - name: one master soon after the link heals
+    known: replies go to the nearer master, in site A, and are then lost on the inter-site link
+  - name: only one master remains soon after the link recovers
+    formerly: one master soon after the link heals
     back: gw.masters == 1
     of: deaf.end
     within: 5 * $advert
     hold: 10s
-  - name: everybody is served again
+  - name: all users recover within 15 s
+    formerly: everybody is served again
     back: users-a.ok and users-b.ok and ping-a.ok and ping-b.ok
     of: deaf.end
     within: 15s

@@ -1,12 +1,12 @@
 name: flap-and-black-hole
 about: >
-  The inter-site link of a split firewall pair flaps silently, and is then silently dead, without netem: this one runs on
-  any kernel. Is there a short time with two masters, and is there one master again, and is site a untouched?
+  The link between the two sites of a firewall pair flaps and then fails completely, both without loss of carrier. Do both firewalls
+  become master, does the pair return to one master, and is site A unaffected? This scenario needs no netem and runs on any kernel.
 tags: [nightly, host]
 
 lab:
   file: ../labs/two-site-firewall/two-site-firewall.clab.yml
-  # a short forward delay: on a real clock the switches would keep everybody waiting for 30 s
+  # A short STP forward delay. With the default, a real-time run would wait 30 s for the switches.
   env: { ADVERT: $advert in s, FORWARD_DELAY: 4 }
 
 params:
@@ -46,41 +46,49 @@ measure:
 answer:
   - when: 'dual-master["flapping"] == 0s and dual-master["dead"] > 0s and masters-left == 1 and not-served-a == 0s'
     say: >
-      There were two masters for {dual-master[dead]} while the link was dead, never while it flapped, and one again at the end. Users of site a were served all the time
+      There were two masters for {dual-master[dead]} while the link was down, and never while it flapped. One master remained at the
+      end. Site A users had no outage
   - when: 'dual-master["flapping"] == 0s and dual-master["dead"] > 0s and masters-left == 1'
     say: >
-      There were two masters for {dual-master[dead]} while the link was dead, never while it flapped, and one again at the end. Users
-      of site a were not served for {not-served-a}
+      There were two masters for {dual-master[dead]} while the link was down, and never while it flapped. One master remained at the
+      end. The outage for site A users was {not-served-a}
   - when: 'dual-master["flapping"] == 0s and dual-master["dead"] == 0s'
-    say: There were never two masters. Users of site a were not served for {not-served-a}
+    say: There were never two masters. The outage for site A users was {not-served-a}
   - >
-    There were two masters for {dual-master[flapping]} while the link flapped and for {dual-master[dead]} while it was dead; masters
-    at the end: {masters-left}. Users of site a were not served for {not-served-a}
+    There were two masters for {dual-master[flapping]} while the link flapped and for {dual-master[dead]} while it was down. Masters
+    at the end: {masters-left}. The outage for site A users was {not-served-a}
 
 expect:
-  - name: flaps shorter than three adverts make no second master
+  - name: flaps shorter than three advertisements do not cause a second master
+    formerly: flaps shorter than three adverts make no second master
     always: gw.masters <= 1
     during: flapping
-  - name: the dead link makes a second master within the master-down time
+  - name: the backup becomes master soon after the link fails
+    formerly: the dead link makes a second master within the master-down time
     eventually: gw.masters == 2
     of: dead.start
     within: 5 * $advert
-  - name: never without a master
+  - name: there is always a master
+    formerly: never without a master
     always: gw.masters >= 1
     during: run
-  - name: nobody is told that the link is dead
+  - name: the link keeps its carrier
+    formerly: nobody is told that the link is dead
     always: dci.up
     during: run
-  - name: users of site a notice little
+  - name: outage for site A users is at most 5 s
+    formerly: users of site a notice little
     always: ping-a.ok
     during: run
     budget: { total: 5s }
-  - name: one master soon after the link heals
+  - name: only one master remains soon after the link recovers
+    formerly: one master soon after the link heals
     back: gw.masters == 1
     of: dead.end
     within: 5 * $advert
     hold: 3s
-  - name: everybody is served again
+  - name: all users recover within 15 s
+    formerly: everybody is served again
     back: ping-a.ok and users-b.ok and ping-b.ok
     of: dead.end
     within: 15s

@@ -1,15 +1,15 @@
 name: flat-vlan-storm
 about: >
-  A broken network card floods a flat VLAN with broadcasts. Who loses what at which rate, does spanning tree hold, and what
-  is left when a port no longer hears BPDUs, as when a switch's processor is drowned?
+  A faulty network card floods a flat VLAN with broadcasts. How much traffic do users lose, and does spanning tree keep the network
+  free of loops? What happens when a port stops receiving BPDUs, for example because the switch CPU is overloaded?
 tags: [physics]
 
 lab: { file: ../labs/flat-vlan/flat-vlan.clab.yml, env: { TRUNK: $trunk in mbit } }
 
 params:
-  rate: { default: 5k/s, min: 1/s, max: 20k/s, about: 'broadcasts a second from the broken card' }
-  size: { default: 100B, min: 60B, max: 1514B, about: 'of each' }
-  trunk: { default: 2mbit, min: 100kbit, max: 10mbit, about: 'rate of the trunks' }
+  rate: { default: 5k/s, min: 1/s, max: 20k/s, about: 'broadcast rate of the faulty card' }
+  size: { default: 100B, min: 60B, max: 1514B, about: 'size of each broadcast frame' }
+  trunk: { default: 2mbit, min: 100kbit, max: 10mbit, about: 'bandwidth of the trunks' }
 
 observe:
   tree: { stp: {} }
@@ -35,9 +35,9 @@ timeline:
       rate: $rate
       size: $size
       at-most: 60s
-  # spanning tree works on what it hears: max_age and twice the forward delay, and the ring is closed
+  # The blocked port stops receiving BPDUs. After max_age plus twice the forward delay, it forwards and creates a loop.
   - { id: deaf, after: storm + 40s, for: 60s, loop: { deaf: 'sw3:eth3' } }
-  # ten frames are enough
+  # In a loop, ten frames are enough to start a storm.
   - id: spark
     at: deaf.start + 54s
     for: 1s
@@ -67,34 +67,38 @@ measure:
 answer:
   - when: 'loop["storm"] == 0s and loop["deaf"] > 0s and lost["deaf"] == 0%'
     say: >
-      Users lost up to {lost[storm]} of their packets in the storm and were not served for {not-served[storm]}, but spanning tree
-      held. With a port that heard no BPDUs the ring was closed for {loop[deaf]}: ten frames passed its links {amplification[deaf]}
-      times each, and users lost nothing by it
+      During the storm, users lost up to {lost[storm]} of their packets and loss was 5 % or more for {not-served[storm]}, but spanning
+      tree prevented a loop. When a port stopped receiving BPDUs, there was a loop for {loop[deaf]}. Ten frames crossed its links
+      {amplification[deaf]} times each, and users lost no packets
   - when: 'loop["storm"] == 0s and loop["deaf"] > 0s'
     say: >
-      Users lost up to {lost[storm]} of their packets in the storm and were not served for {not-served[storm]}, but spanning tree
-      held. With a port that heard no BPDUs the ring was closed for {loop[deaf]}: ten frames passed its links {amplification[deaf]}
-      times each, and users lost up to {lost[deaf]}
+      During the storm, users lost up to {lost[storm]} of their packets and loss was 5 % or more for {not-served[storm]}, but spanning
+      tree prevented a loop. When a port stopped receiving BPDUs, there was a loop for {loop[deaf]}. Ten frames crossed its links
+      {amplification[deaf]} times each, and users lost up to {lost[deaf]} of their packets
   - when: 'loop["storm"] == 0s and loop["deaf"] == 0s'
     say: >
-      Users lost up to {lost[storm]} of their packets in the storm and were not served for {not-served[storm]}. The ring was never
-      closed, not even by a port that heard no BPDUs
+      During the storm, users lost up to {lost[storm]} of their packets and loss was 5 % or more for {not-served[storm]}. There was
+      never a loop, even when a port stopped receiving BPDUs
   - >
-    Spanning tree did not hold: the ring was closed for {loop[storm]} in the storm. Users lost up to {lost[storm]} of their packets
-    and were not served for {not-served[storm]}
+    Spanning tree failed: there was a loop for {loop[storm]} during the storm. Users lost up to {lost[storm]} of their packets, and
+    loss was 5 % or more for {not-served[storm]}
 
 expect:
-  # max_age (20 s) from the last BPDU, which is up to a hello (2 s) old, then twice the forward delay (15 s)
-  - name: even starved, spanning tree keeps the ring open for its timers
+  # 48 s is max_age (20 s), minus the age of the last BPDU (up to one hello time, 2 s), plus twice the forward delay (15 s).
+  - name: the blocked port does not forward in the first 48 s of the storm
+    formerly: even starved, spanning tree keeps the ring open for its timers
     never: 'tree.state["sw3","eth3"] == forwarding'
     during: storm.start .. storm.start + 48s
-  - name: without a loop no frame passes a segment twice
+  - name: without a loop, no frame crosses a link twice
+    formerly: without a loop no frame passes a segment twice
     always: flood.amplification <= 1
     during: storm.start .. storm.start + 48s
-  - name: ten frames in a ring never end
+  - name: ten frames keep circulating while the loop exists
+    formerly: ten frames in a ring never end
     always: 'flood.storm-rate["trunk23"] > 1000/s'
     during: spark.end + 1s .. deaf.end
-  - name: and they end with the loop
+  - name: the storm stops when the loop is removed
+    formerly: and they end with the loop
     eventually: flood.storm-rate == 0/s
     of: deaf.end
     within: 10s

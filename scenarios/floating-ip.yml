@@ -1,7 +1,7 @@
 name: floating-ip
 about: >
-  A cluster of two nodes with a floating address, and the link on which they hear each other is cut while the users' network
-  is whole. Is the floating address active on both nodes, without and with fencing or a quorum device?
+  A two-node cluster has a floating IP address. Its heartbeat link is cut while the user network keeps working. Does the address
+  become active on both nodes, and do fencing or a quorum device prevent that?
 tags: [cluster]
 
 lab:
@@ -12,11 +12,11 @@ params:
   cluster:
     default: two-nodes
     choices: [two-nodes, quorum-device]
-    about: 'who decides which node has the majority'
+    about: 'quorum setup: two nodes only, or two nodes and a quorum device'
   fencing:
     default: fencing
     choices: [no-fencing, fencing]
-    about: 'whether a node turns off another that it has lost'
+    about: 'whether a node powers off a peer that it can no longer reach'
 
 observe:
   cluster: { quorum: { poll: 500ms } }
@@ -41,10 +41,11 @@ answer:
   - when: twice > 0s
     say: The address was active on two nodes for {twice} after the heartbeat was cut
   - when: nobody > 0s
-    say: The address was never active twice, but for {nobody} no node had it
-  - The address was never active twice, and one node had it all the time
+    say: The address was never active on both nodes, but it was inactive on both for {nobody}
+  - The address was active on exactly one node for the whole run
 
 expect:
-  - name: the address is active once
+  - name: the address is active on at most one node
+    formerly: the address is active once
     always: address.holders <= 1
     during: run

@@ -1,13 +1,13 @@
 name: galera-two-sites
 about: >
-  A Galera cluster (MariaDB) over two sites and an arbitrator: each link between them loses frames in turn, then a site is cut
-  off. Which site goes on, how long do the users of each wait, and is anything lost that they were told was written?
+  A Galera (MariaDB) cluster spans two sites and an arbitrator. Each link between them loses packets in turn, and then one site is
+  isolated. Which site keeps working, how long is the outage at each site, and are any acknowledged writes lost?
 tags: [cluster]
 
 lab: ../labs/galera-sites/galera-sites.clab.yml
 
 params:
-  loss: { default: 30%, min: 0%, max: 100%, about: 'loss of each frame, both ways' }
+  loss: { default: 30%, min: 0%, max: 100%, about: 'random packet loss in each direction' }
 
 observe:
   db: { quorum: { poll: 500ms } }
@@ -16,7 +16,7 @@ probes:
     ledger:
       store: mariadb
       from: [users-a, users-b]
-      # the member of the own site first; the other one is behind it
+      # Clients try the member at their own site first, then the other member.
       to: { users-a: [db-a, db-b], users-b: [db-b, db-a] }
       rate: 2/s
 
@@ -42,26 +42,29 @@ measure:
 answer:
   - when: b-goes-on and not a-goes-on and lost == 0
     say: >
-      Site b went on, which has the arbitrator: its users waited for {outage-b[cut]} when site a was cut off, those of site a for
-      {outage-a[cut]}. None of {acknowledged} orders that users were told were written was lost
+      Site B kept working because it could reach the arbitrator. When site A was isolated, the outage was {outage-b[cut]} for site B
+      users and {outage-a[cut]} for site A users. None of {acknowledged} acknowledged writes was lost
   - when: not a-goes-on and not b-goes-on
     say: >
-      Neither site went on when site a was cut off: users waited for {outage-a[cut]} there and for {outage-b[cut]} in site b. Of
-      {acknowledged} orders that they were told were written, {lost} were lost
+      Both sites stopped when site A was isolated. The outage was {outage-a[cut]} for site A users and {outage-b[cut]} for site B
+      users. {lost} of {acknowledged} acknowledged writes were lost
   - >
-    When site a was cut off, its users waited for {outage-a[cut]}, those of site b for {outage-b[cut]}. Of {acknowledged} orders that
-    they were told were written, {lost} were lost
+    When site A was isolated, the outage was {outage-a[cut]} for site A users and {outage-b[cut]} for site B users. {lost} of
+    {acknowledged} acknowledged writes were lost
 
 expect:
-  - name: nothing that was acknowledged is lost
+  - name: no acknowledged write is lost
+    formerly: nothing that was acknowledged is lost
     always: orders.lost == 0
     during: run
-  - name: the site with the arbitrator goes on
+  - name: the site that reaches the arbitrator keeps working
+    formerly: the site with the arbitrator goes on
     eventually: 'db.role["db-b"] == follower'
     of: cut.start + 10s
     within: 10s
     hold: 8s
-  - name: the site that is cut off stops
+  - name: the isolated site loses quorum within 15 s
+    formerly: the site that is cut off stops
     eventually: 'db.role["db-a"] == no-leader'
     of: cut.start
     within: 15s

@@ -1,7 +1,7 @@
 name: gateway-per-site
 about: >
-  A VLAN is stretched over two sites, and a filter between them lets each have its own gateway at the same address.
-  What happens to users when the filter fails, and when it holds while a gateway fails?
+  A VLAN is stretched over two sites. A filter between them lets each site have its own gateway with the same address. What
+  happens to users when the filter fails? What happens when a gateway fails while the filter works?
 tags: [vrrp]
 
 lab: ../labs/gateway-per-site/gateway-per-site.clab.yml
@@ -10,7 +10,7 @@ params:
   leak:
     default: both
     choices: [both, adverts, gateway-arp]
-    about: 'what the broken filter lets through'
+    about: 'traffic that passes the broken filter: VRRP advertisements, gateway ARP, or both'
 
 observe:
   vip: { address: { address: 10.0.0.254, nodes: [gw-a, gw-b] } }
@@ -26,7 +26,7 @@ ready:
     - users-a.ok and users-b.ok
 
 timeline:
-  # after the gateways' last gratuitous ARP
+  # The filter fails after the gateways have sent their last gratuitous ARP.
   - id: broken
     at: 6s
     for: 80s
@@ -34,7 +34,7 @@ timeline:
       node: role=switch
       argv: [nft, flush, chain, bridge, separation, $leak]
       undo: [nft, -f, /etc/filter.nft]
-  # a gateway that comes back announces itself
+  # A restarted gateway sends gratuitous ARP again.
   - { id: restart, at: 70s, for: 1s, kill: { node: gw-b, service: keepalived, signal: TERM } }
   - { id: gateway-lost, after: broken + 60s, for: 10s, carrier-loss: { link: 'gw-b:eth1' } }
 
@@ -51,24 +51,27 @@ measure:
 
 answer:
   - when: outage-b > 2s
-    say: The broken filter cut site b off for {outage-b}
+    say: The broken filter caused an outage of {outage-b} at site B
   - when: detour-a > detour-b
-    say: The broken filter sent site a through the gateway of site b for {detour-a}
-  - The broken filter sent site b through the gateway of site a for {detour-b}, and cut it off for {outage-b}
+    say: The broken filter sent site A traffic through the site B gateway for {detour-a}
+  - The broken filter sent site B traffic through the site A gateway for {detour-b}. The outage at site B was {outage-b}
 
 expect:
   - name: each site uses its own gateway
     always: *local
     during: baseline
-  - name: and again after the repair
+  - name: each site uses its own gateway after the filter is repaired
+    formerly: and again after the repair
     that: *local
     at: gateway-lost.start - 1s
-  - name: a broken filter cuts nobody off
+  - name: a broken filter causes at most 2 s of outage
+    formerly: a broken filter cuts nobody off
     always: users-a.answered and users-b.answered
     during: broken
     budget: { total: 2s }
-  - name: the other site stands in for a lost gateway
+  - name: the other site takes over when a gateway fails
+    formerly: the other site stands in for a lost gateway
     back: users-b.answered
     of: gateway-lost.start
     within: 5s
-    known: 'the filter hides the other gateway'
+    known: the filter also blocks access to the gateway of the other site

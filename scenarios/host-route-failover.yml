@@ -1,7 +1,7 @@
 name: host-route-failover
 about: >
-  A service moves to the other site and keeps its address: by VRRP on a stretched VLAN, and by a host route that the servers announce
-  with BGP. How long are users without it, in a planned move and when the server stops dead?
+  A service moves to the other site and keeps its address, either with VRRP on a stretched VLAN or with a host route that the servers
+  announce over BGP. How long is the outage in a planned move, and how long when the server freezes?
 tags: [routing]
 
 lab:
@@ -12,12 +12,12 @@ params:
   timers:
     default: tuned
     choices: [plain, tuned]
-    about: 'plain: VRRP adverts every second, BGP hold time 9 s; tuned: adverts and BFD every 300 ms, more gratuitous ARP'
+    about: 'plain: VRRP advertisements every second, BGP hold time 9 s; tuned: advertisements and BFD every 300 ms, more gratuitous ARP'
   offset:
     default: 0s
     min: 0s
     max: 3s
-    about: 'shifts the last fault against adverts and keepalives'
+    about: 'shifts the last fault relative to VRRP advertisements and BGP keepalives'
 
 observe:
   vip: { vrrp: { group: 51 } }
@@ -47,10 +47,10 @@ timeline:
   - id: planned
     at: 1s
     for: 2s
-    faults: &move # the route first: keepalived takes a second to end
+    faults: &move # Withdraw the route first, because keepalived takes a second to stop.
       - route: { node: server-a, withdraw: 192.0.2.1/32 }
       - kill: { node: server-a, service: keepalived, signal: TERM }
-  # the same move while the links between the sites lose what site b says: its gratuitous ARP, and its BGP update
+  # The same move, while the inter-site links drop packets from site B, including its gratuitous ARP and its BGP update.
   - id: glitch
     after: planned + 5s
     for: 1s
@@ -61,7 +61,7 @@ timeline:
     at: glitch.start
     for: 6s
     faults: *move
-  # the router is behind a switch, and keeps its carrier
+  # The router is connected through a switch, so it sees no loss of carrier.
   - id: dead
     after: unheard + 10s + $offset
     for: 11s
@@ -83,8 +83,8 @@ measure:
   unheard-routed: { time: not routed.answered, during: unheard }
 
 answer: >
-  A dead server cost users {dead-routed} with the host route and {dead-stretched} on the stretched VLAN; a planned move cost them
-  {planned-routed} and {planned-stretched}
+  When the server froze, the outage was {dead-routed} with the host route and {dead-stretched} on the stretched VLAN. In a planned
+  move, it was {planned-routed} with the host route and {planned-stretched} on the stretched VLAN
 
 expect:
   - name: the host route fails over within BGP's hold time

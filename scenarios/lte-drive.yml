@@ -1,7 +1,7 @@
 name: lte-drive
 about: >
-  A link that follows a trace, as of a vehicle that drives past mobile cells: delay, jitter, loss and rate are others
-  each second, and the trace begins again until the step ends. What do the users of such a link see?
+  A link follows a trace that models a vehicle driving past mobile cells. Delay, jitter, loss and bandwidth change every second,
+  and the trace repeats until the step ends. How much delay and loss do users see?
 lab: ../labs/two-nodes/two-nodes.clab.yml
 
 probes:
@@ -25,16 +25,18 @@ measure:
 
 answer:
   - when: worst-loss > 0% and too-lossy == 0s
-    say: Users saw a delay of up to {worst-delay}, and lost up to {worst-loss} of their packets in a second
+    say: Users saw a delay of up to {worst-delay}, and up to {worst-loss} packet loss in one second
   - when: worst-loss > 0%
     say: >
-      Users saw a delay of up to {worst-delay}, and lost up to {worst-loss} of their packets in a second; for {too-lossy} of the drive it was a fifth or more
-  - Users saw a delay of up to {worst-delay}, and lost nothing
+      Users saw a delay of up to {worst-delay}, and up to {worst-loss} packet loss in one second. Loss was 20 % or more for {too-lossy}
+  - Users saw a delay of up to {worst-delay}, and no packet loss
 
 expect:
-  - name: no second is as bad as an outage
+  - name: loss stays below 20 % in every second
+    formerly: no second is as bad as an outage
     always: users.ok
     during: drive
-  - name: late, but never by more than the trace and a queue
+  - name: delay stays below 200 ms
+    formerly: late, but never by more than the trace and a queue
     always: users.delay-max < 200ms
     during: drive

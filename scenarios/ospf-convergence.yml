@@ -1,13 +1,13 @@
 name: ospf-convergence
 about: >
-  The direct link between two OSPF routers fails, once silently and once with its carrier.
-  How long until packets take the other way, and where does the time go?
+  The direct link between two OSPF routers fails twice: first silently, then with loss of carrier.
+  How long until traffic uses the other path, and which phase of convergence takes the time?
 tags: [physics]
 
 lab: ../labs/ospf-square/ospf-square.clab.yml
 
 params:
-  # where between two hellos the link fails; for the least and the most that it can take:
+  # When the link fails, relative to the OSPF hellos. To find the shortest and longest convergence time, use:
   # sweep: { phase: { from: 0ms, to: 900ms, step: 100ms } }
   phase: 0ms
 
@@ -34,18 +34,21 @@ measure:
   all-tables: { convergence: fib, of: silent.start }
 
 answer: >-
-  Packets took the other way {silent-cut} after the silent failure and {carrier-cut} after the loss of carrier,
-  and the direct one again {way-back} after it was back
+  Traffic moved to the other path {silent-cut} after the silent failure and {carrier-cut} after the loss of carrier.
+  It returned to the direct path {way-back} after the link recovered
 
 expect:
-  - name: users are served when the dead interval is over
+  - name: traffic recovers when the dead interval expires
+    formerly: users are served when the dead interval is over
     back: users.answered
     of: silent.start
     within: 4500ms
-  - name: and at once when the carrier tells
+  - name: traffic recovers within 500 ms after loss of carrier
+    formerly: and at once when the carrier tells
     back: users.answered
     of: unplugged.start
     within: 500ms
-  - name: no loop lasts
+  - name: no routing loop lasts longer than 500 ms
+    formerly: no loop lasts
     always: fib.loops == 0
     budget: { longest: 500ms }

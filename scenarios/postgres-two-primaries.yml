@@ -1,7 +1,7 @@
 name: postgres-two-primaries
 about: >
-  PostgreSQL over two sites. The link between them gets flaky, then it is cut; somebody promotes the standby, and the old
-  primary still runs. How many orders that users were told are kept does nobody have in the end?
+  PostgreSQL runs at two sites. The link between them becomes flaky and is then cut. An operator promotes the standby while the old
+  primary is still running. How many acknowledged writes are lost?
 tags: [cluster]
 
 lab:
@@ -11,9 +11,9 @@ lab:
 params:
   commit:
     default: 'on'
-    about: 'on: a commit waits until the standby has it as well; local: it does not (asynchronous)'
-  loss: { default: 30%, min: 0%, max: 100%, about: 'loss of each frame, both ways' }
-  delay: { default: 5ms, min: 0ms, max: 1s, about: 'each way' }
+    about: 'synchronous_commit: "on" waits for the standby, "local" does not (asynchronous replication)'
+  loss: { default: 30%, min: 0%, max: 100%, about: 'random packet loss in each direction' }
+  delay: { default: 5ms, min: 0ms, max: 1s, about: 'delay in each direction' }
 
 observe:
   copies: { replication: { poll: 500ms } }
@@ -32,7 +32,7 @@ timeline:
   - { id: flaky, at: 5s, for: 15s, impair: { link: wan, delay: $delay, loss: $loss } }
   - { id: cut, after: flaky, for: 20s, black-hole: { link: wan } }
   - { id: promote, at: cut.start + 5s, act: { as: pg-b, argv: [pg-node, promote] } }
-  # pg-a gives up what the new primary does not have (pg_rewind)
+  # pg_rewind discards the writes on pg-a that the new primary does not have.
   - { id: rewind, after: cut + 5s, act: { as: pg-a, argv: [pg-node, follow, 10.1.0.2] } }
 
 recovery: { until: ready, at-most: 60s }
@@ -50,17 +50,18 @@ measure:
 answer:
   - when: lost == 0
     say: >
-      None of {acknowledged} orders that users were told were kept was lost, though two servers were primary for {two-primaries}. It
-      cost waiting: users of site a could not order for up to {outage-a} at a time, those of site b for up to {outage-b}
+      None of {acknowledged} acknowledged writes was lost, although there were two primaries for {two-primaries}. The longest write
+      outage was {outage-a} for site A users and {outage-b} for site B users
   - >
-    {lost} of {acknowledged} orders that users were told were kept were lost, all of a span of {lost-span}. Two servers were primary
-    for {two-primaries}
+    {lost} of {acknowledged} acknowledged writes were lost, all within a period of {lost-span}. There were two primaries for
+    {two-primaries}
 
 expect:
-  - name: no acknowledged order may be lost
+  - name: no acknowledged write is lost
+    formerly: no acknowledged order may be lost
     that: orders.lost == 0
     at: run.end
-  # a server that stops waits for the standby that left it, until TCP repeats what the cut had swallowed: up to 26 s later
+  # During shutdown, the old primary waits for its former standby until TCP retransmits the data lost in the cut. This takes up to 26 s.
   - name: one primary after the rewind
     eventually: copies.in-sync and copies.primary == pg-b
     of: rewind.start

@@ -1,7 +1,7 @@
 name: redis-behind-haproxy
 about: >
-  Redis with Sentinel over two sites, behind a load balancer at each that finds the master by its health check. The link between
-  the sites gets flaky, then it is cut, and there are two masters. To whom do the users' orders go, and what is lost?
+  Redis with Sentinel runs at two sites. Each site has a load balancer that finds the master with a health check. The link between
+  the sites becomes flaky and is then cut, which results in two masters. Which master receives the writes, and how many are lost?
 tags: [cluster]
 
 lab:
@@ -12,18 +12,22 @@ params:
   master-by:
     default: sentinels
     choices: [role, sentinels]
-    about: 'who tells the load balancer which server is master: the server itself, or most sentinels'
+    about: 'how the load balancer finds the master: by asking each server for its role, or by a majority of sentinels'
   min-replicas:
     default: 0
     min: 0
     max: 2
-    about: 'replicas without which a master takes nothing'
-  reconnect: { default: true, about: 'a connection for each order; false: users keep theirs' }
+    about: 'replicas that a master needs to accept writes (min-replicas-to-write)'
+  reconnect:
+    {
+      default: true,
+      about: 'true: a new connection for each write; false: clients keep their connection',
+    }
   loss:
     default: 30%
     min: 0%
     max: 100%
-    about: 'of each frame, both ways, while the link is flaky'
+    about: 'random packet loss in each direction while the link is flaky'
 
 observe:
   copies: { replication: { poll: 500ms } }
@@ -63,30 +67,34 @@ measure:
 answer:
   - when: lost-a > 0 and lost-b == 0
     say: >
-      Orders of site a went on to its old master, and {lost-a} of {acknowledged-a} that were acknowledged were lost, all of a span of
-      {span-a}. Those of site b went to the new one, and none of {acknowledged-b} was lost
+      Site A kept writing to the old master and lost {lost-a} of {acknowledged-a} acknowledged writes, all within a period of
+      {span-a}. Site B wrote to the new master and lost none of {acknowledged-b}
   - when: lost-a == 0 and lost-b == 0
     say: >
-      Nothing was lost: none of {acknowledged-a} acknowledged orders of site a, and none of {acknowledged-b} of site b. They could
-      not order for up to {outage-a} and {outage-b} at a time
+      No acknowledged write was lost ({acknowledged-a} from site A, {acknowledged-b} from site B). The longest write outage was
+      {outage-a} at site A and {outage-b} at site B
   - >
-    {lost-a} of {acknowledged-a} acknowledged orders of site a were lost, and {lost-b} of {acknowledged-b} of site b. There were two
+    Site A lost {lost-a} of {acknowledged-a} acknowledged writes, and site B lost {lost-b} of {acknowledged-b}. There were two
     masters for {two-masters}
 
 expect:
-  # a server is down after three checks in a row, a second each with a second between them
-  - name: the site that is cut off loses the orders of a few seconds, not more
+  # HAProxy marks a server as down after three failed checks in a row. Each takes a second, with a second between them.
+  - name: the isolated site loses at most 10 s of writes
+    formerly: the site that is cut off loses the orders of a few seconds, not more
     that: orders-a.lost-span <= 10s
     at: run.end
-  - name: the other site loses those of a second, not more
+  - name: the other site loses at most 1 s of writes
+    formerly: the other site loses those of a second, not more
     that: orders-b.lost-span <= 1s
     at: run.end
-  - name: the other site goes on
+  - name: the other site can write again after the cut
+    formerly: the other site goes on
     eventually: orders-b.answered
     of: cut.start + 1s
     within: 20s
     hold: 5s
-  - name: one master soon after the heal
+  - name: only one master remains soon after the link recovers
+    formerly: one master soon after the heal
     back: copies.primaries == 1
     of: cut.end
     within: 15s

@@ -1,7 +1,7 @@
 name: redis-two-masters
 about: >
-  Redis with Sentinel over two sites, and the site of the master is cut off. A new master is elected while the old one still
-  takes orders. How many orders are lost, and does min-replicas-to-write bound that?
+  Redis with Sentinel runs at two sites, and the master's site is isolated. A new master is elected while the old master still
+  accepts writes. How many writes are lost, and does min-replicas-to-write limit the loss?
 tags: [cluster]
 
 lab:
@@ -9,22 +9,22 @@ lab:
   env: { MIN_REPLICAS: $min-replicas, MAX_LAG: $max-lag in s, DOWN_AFTER: $down-after in ms }
 
 params:
-  cut: { default: 30s, min: 10s, about: 'how long the sites do not hear each other' }
+  cut: { default: 30s, min: 10s, about: 'how long the link between the sites is cut' }
   min-replicas:
     default: 1
     min: 0
     max: 2
-    about: "replicas without which a master takes nothing; Redis' own default is 0"
+    about: 'replicas that a master needs to accept writes (min-replicas-to-write; the Redis default is 0)'
   max-lag:
     default: 3s
     min: 1s
     max: 60s
-    about: 'a replica that was silent for longer does not count'
+    about: 'a replica that is silent for longer than this is not counted (min-replicas-max-lag)'
   down-after:
     default: 5s
     min: 1s
     max: 60s
-    about: 'a master that was silent for so long is down'
+    about: 'Sentinel considers a master down after this much silence (down-after-milliseconds)'
 
 observe:
   copies: { replication: { poll: 500ms } }
@@ -54,30 +54,33 @@ measure:
 
 answer:
   - when: lost == 0
-    say: None of {acknowledged} acknowledged orders was lost, though there were two masters for {two-masters}
+    say: None of {acknowledged} acknowledged writes was lost, although there were two masters for {two-masters}
   - when: $min-replicas > 0 and lost-span <= $max-lag + 2s
     say: >
-      {lost} of {acknowledged} acknowledged orders were lost. min-replicas-to-write bounds that: they are of a span of {lost-span},
-      and there were two masters for {two-masters}
+      {lost} of {acknowledged} acknowledged writes were lost. min-replicas-to-write limited the loss to a period of {lost-span},
+      although there were two masters for {two-masters}
   - when: $min-replicas > 0
     say: >
-      {lost} of {acknowledged} acknowledged orders were lost. min-replicas-to-write did not bound that: they are of a span of
-      {lost-span}, and there were two masters for {two-masters}
+      {lost} of {acknowledged} acknowledged writes were lost. min-replicas-to-write did not limit the loss, which covers a period of
+      {lost-span}. There were two masters for {two-masters}
   - >
-    {lost} of {acknowledged} acknowledged orders were lost, without min-replicas-to-write: they are of a span of {lost-span}, and
-    there were two masters for {two-masters}
+    Without min-replicas-to-write, {lost} of {acknowledged} acknowledged writes were lost, over a period of {lost-span}. There were
+    two masters for {two-masters}
 
 expect:
-  # replicas report every second, and a master counts them every second
-  - name: the orders of a few seconds may be lost, not more
+  # The extra 2 s: replicas report once a second, and the master counts them once a second.
+  - name: lost writes span at most max-lag plus 2 s
+    formerly: the orders of a few seconds may be lost, not more
     that: orders.lost-span <= $max-lag + 2s
     at: run.end
-  - name: the other site goes on
+  - name: the other site can write again after the cut
+    formerly: the other site goes on
     eventually: 'orders.told["users-b"] == acked'
     of: cut.start + 1s
     within: $down-after + 10s
     hold: 5s
-  - name: one master soon after the heal
+  - name: only one master remains soon after the link recovers
+    formerly: one master soon after the heal
     back: copies.primaries == 1
     of: cut.end
     within: 15s

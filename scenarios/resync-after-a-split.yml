@@ -1,6 +1,7 @@
 name: resync-after-a-split
 about: >
-  A site of a Galera cluster is cut off while the other one goes on, then the link is back, but slow. How long is there no service after the split, when the member that was away is sent what it missed, and when it needs a copy of everything?
+  One site of a Galera cluster is isolated while the other keeps working. Then the link recovers, but with low bandwidth. How long is
+  the outage after the split if the returning member needs only the missed writes, and how long if it needs a full copy?
 tags: [cluster]
 
 lab:
@@ -11,9 +12,10 @@ params:
   cache:
     default: 128MiB
     min: 1MiB
-    about: "the write-set cache of each member; 128MiB is Galera's own"
-  data: { default: 12MiB, min: 12MiB, about: "InnoDB's tablespace, beside 30 MB of other files" }
-  rate: { default: 20mbit, about: 'of the link between the sites once it is back' }
+    about: "size of each member's write-set cache (Galera's default is 128MiB)"
+  data:
+    { default: 12MiB, min: 12MiB, about: 'size of the InnoDB tablespace (other files add 30 MB)' }
+  rate: { default: 20mbit, about: 'bandwidth of the inter-site link after it recovers' }
 
 observe:
   db: { quorum: { poll: 500ms } }
@@ -22,7 +24,7 @@ probes:
     ledger:
       store: mariadb
       from: [users-a, users-b]
-      # the member of the own site first; the other one is behind it
+      # Clients try the member at their own site first, then the other member.
       to: { users-a: [db-a, db-b], users-b: [db-b, db-a] }
       rate: 2/s
   copying: { command: { from: db-b, run: [pgrep, -x, rsync], rate: 1/s } }
@@ -31,7 +33,7 @@ ready: { within: 300s, hold: 3s, that: [db.quorate == 2, db.majorities == 1, ord
 
 timeline:
   - { id: cut, at: 5s, for: 25s, black-hole: { link: [a-b, a-w] } }
-  # 5 MB, more than the smallest cache holds, in transactions that fit into it
+  # Writes 5 MB. The total exceeds the smallest cache, but each transaction fits into it.
   - id: go-on
     at: cut.start + 12s
     act:
@@ -70,17 +72,19 @@ measure:
 answer:
   - when: copying > 0s
     say: >
-      It needed a copy of everything, which took {copying}: after the split there was no service for {no-service-a} in its site, and
-      for {no-service-b} in the other one
+      The returning member needed a full copy, which took {copying}. After the split, the outage was {no-service-a} at its site and
+      {no-service-b} at the other site
   - >
-    It was sent what it had missed: after the split there was no service for {no-service-a} in its site, and for {no-service-b} in the
-    other one
+    The returning member received only the missed writes. After the split, the outage was {no-service-a} at its site and
+    {no-service-b} at the other site
 
 expect:
-  - name: nothing that was acknowledged is lost
+  - name: no acknowledged write is lost
+    formerly: nothing that was acknowledged is lost
     always: orders.lost == 0
     during: run
-  - name: the site that went on serves its users after the split as well
+  - name: outage at site B during the resync is at most 5 s
+    formerly: the site that went on serves its users after the split as well
     always: 'orders.outage["users-b"] == 0ms'
     during: cut.end .. slow.end
     budget: { total: 5s }

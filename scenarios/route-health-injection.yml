@@ -1,7 +1,7 @@
 name: route-health-injection
 about: >
-  The load balancers of two sites announce a service's address while their health check passes. How long are users without the
-  service when a server hangs, and how often does packet loss withdraw the route of a healthy one?
+  Load balancers at two sites announce a service address while their health check passes. How long is the outage when a server
+  hangs, and how often does packet loss withdraw the route to a healthy server?
 tags: [routing]
 
 lab: ../labs/route-health/route-health.clab.yml
@@ -11,8 +11,14 @@ params:
     default: 10%
     min: 1%
     max: 50%
-    about: 'of each frame, both ways, between load balancer and server'
-  lasting: { default: 60s, min: 10s, max: 1h, about: 'of the loss at one site, and again at both' }
+    about: 'random packet loss in each direction between load balancer and server'
+  lasting:
+    {
+      default: 60s,
+      min: 10s,
+      max: 1h,
+      about: 'duration of each loss step (first at one site, then at both)',
+    }
 
 observe:
   fib: { routes: { nodes: [router], prefixes: [192.0.2.2/32, 192.0.2.3/32] } }
@@ -20,7 +26,7 @@ observe:
   patient-vip: { address: { address: 192.0.2.3, nodes: [lb-a, lb-b] } }
 
 probes:
-  # users wait long enough for TCP to send a lost SYN again; the health check does not
+  # Users wait long enough for TCP to retransmit a lost SYN. The health check does not.
   unchecked: { http: &get { from: users, to: 192.0.2.1, rate: 2/s, timeout: 2500ms } }
   eager: { http: { <<: *get, to: 192.0.2.2 } }
   patient: { http: { <<: *get, to: 192.0.2.3 } }
@@ -74,15 +80,17 @@ measure:
   patient-nowhere: { time: 'fib.via["router","192.0.2.3/32"] == none', during: both }
 
 answer: >
-  A hung server cost users {eager-outage[hang]} where one failed check withdraws the route, and {patient-outage[hang]} where it takes
-  three. False withdrawals under loss: {eager-withdrawals} against {patient-withdrawals}
+  A hung server caused an outage of {eager-outage[hang]} when one failed check withdraws the route, and {patient-outage[hang]} when
+  three are needed. False withdrawals under packet loss: {eager-withdrawals} with one check, {patient-withdrawals} with three
 
 expect:
-  - name: one failed check moves the users of a hung server
+  - name: failover after one failed health check takes at most 4 s
+    formerly: one failed check moves the users of a hung server
     back: eager.ok
     of: hang.start
     within: 4s
-  - name: three failed checks move them too
+  - name: failover after three failed health checks takes at most 8 s
+    formerly: three failed checks move them too
     back: patient.ok
     of: hang.start
     within: 8s

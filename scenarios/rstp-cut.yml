@@ -1,7 +1,7 @@
 name: rstp-cut
 about: >
-  One link of a ring of switches with RSTP dies twice: with loss of carrier, and silently.
-  How long until the alternate port forwards, and how long do users wait?
+  One link in a ring of RSTP switches fails twice: first with loss of carrier, then silently.
+  How long until the alternate port forwards, and how long is the outage?
 tags: [physics]
 
 lab: ../labs/rstp-ring/rstp-ring.clab.yml
@@ -32,24 +32,29 @@ answer:
   - The alternate port forwarded {after-cut} after the loss of carrier, and {after-silence} after the silent cut
 
 expect:
-  - name: without carrier the alternate port takes over within a second
+  - name: the alternate port forwards within 1 s after loss of carrier
+    formerly: without carrier the alternate port takes over within a second
     eventually: 'tree.sw3.root-port == eth3 and tree.state["sw3","eth3"] == forwarding'
     of: cut.start
     within: 1s
     hold: 3s
-  - name: and users are served again
+  - name: traffic recovers within 1 s after loss of carrier
+    formerly: and users are served again
     back: ping.ok
     of: cut.start
     within: 1s
     hold: 3s
-  # three hellos of 2 s, from the last one that was heard, counted in ticks of 1 s: 3 to 6 s
-  - name: in silence it waits for three hellos
+  # RSTP waits three hello times (2 s each) from the last BPDU, and counts in 1 s ticks. The result is 3 to 6 s.
+  - name: the alternate port waits for three missed hellos after a silent cut
+    formerly: in silence it waits for three hellos
     always: 'tree.state["sw3","eth3"] == blocking'
     during: silence.start .. silence.start + 2900ms
-  - name: and forwards then
+  - name: the alternate port forwards within 6.2 s after a silent cut
+    formerly: and forwards then
     eventually: 'tree.state["sw3","eth3"] == forwarding'
     of: silence.start
     within: 6200ms
     hold: 3s
-  - name: the root stays
+  - name: the root bridge does not change
+    formerly: the root stays
     always: tree.root == sw1

@@ -1,7 +1,7 @@
 name: second-failure
 about: >
-  A second link of a ring of switches dies 200 ms after the first began to converge, and is back five seconds later.
-  Does the second failure cost its own five seconds, or does everybody wait from the beginning?
+  A link in a ring of switches fails. 200 ms after spanning tree starts to converge, a second link fails for five seconds.
+  Does the second failure add only five seconds to the outage, or does convergence start again from the beginning?
 tags: [physics]
 
 lab: ../labs/ring-of-switches/ring-of-switches.clab.yml
@@ -19,7 +19,7 @@ ready:
 
 timeline:
   - { id: first, at: 10s, for: 2m, carrier-loss: { link: ring13 } }
-  # 200 ms into the convergence, whenever that is: a port has been listening or learning for so long
+  # This step starts 200 ms into convergence, that is, when a port has been listening or learning for 200 ms.
   - id: second
     when: { that: tree.changing > 0, hold: 200ms, after: first.start, at-most: 10s }
     for: 5s
@@ -29,30 +29,34 @@ recovery: { until: ready, at-most: 90s }
 
 measure:
   # `answered` follows each packet. `ok` averages over its window, so it stays false for a while after an outage.
-  # 30 s without the second failure: scenarios/stp-carrier-cut.yml
+  # Without the second failure, the outage is 30 s (see scenarios/stp-carrier-cut.yml).
   blackout: { time: not h1-h3.answered, during: first }
   two-roots: { time: tree.roots > 1, during: first }
 
 answer:
   - when: blackout < 45s
     say: >
-      It costs little more than its own five seconds: users were not served for {blackout}, where the first failure alone costs them
-      30 s
+      The second failure added little more than its own five seconds. The outage was {blackout}, compared with 30 s for the first
+      failure alone
   - >
-    Everybody waits from the beginning: users were not served for {blackout}, where the first failure alone costs them 30 s
+    Convergence started again from the beginning. The outage was {blackout}, compared with 30 s for the first failure alone
 
 expect:
-  - name: the second failure comes while the first converges
+  - name: the second failure starts during convergence
+    formerly: the second failure comes while the first converges
     that: tree.changing > 0
     at: second.start
-  - name: the port that was asked first is not disturbed
+  - name: the second failure does not delay the blocked port on sw3
+    formerly: the port that was asked first is not disturbed
     eventually: 'tree.state["sw3","eth3"] == forwarding'
     of: first.start
     within: 32500ms
-  - name: the other waits for twice the forward delay from its return on
+  - name: the port on sw2 waits twice the forward delay after its link recovers
+    formerly: the other waits for twice the forward delay from its return on
     always: 'tree.state["sw2","eth2"] != forwarding'
     during: second.start + 1s .. second.end + 29900ms
-  - name: users are served again when it forwards
+  - name: traffic recovers within 36 s after the second link recovers
+    formerly: users are served again when it forwards
     back: h1-h3.ok
     of: second.end
     within: 36s

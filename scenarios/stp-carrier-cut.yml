@@ -1,7 +1,7 @@
 name: stp-carrier-cut
 about: >
-  One link of a ring of switches dies with loss of carrier: both ends are told at once.
-  How long until the blocked port forwards, and how long do users wait?
+  One link in a ring of switches fails with loss of carrier, so both ends detect the failure immediately.
+  How long until the blocked port forwards, and how long is the outage?
 tags: [physics]
 
 lab: ../labs/ring-of-switches/ring-of-switches.clab.yml
@@ -34,24 +34,28 @@ measure:
 
 answer:
   - when: forwards
-    say: The blocked port forwarded after {not-forwarding}, and users were not served for {blackout}
-  - The blocked port did not forward until the link was back; users were not served for {blackout}
+    say: The blocked port forwarded after {not-forwarding}, and the outage was {blackout}
+  - The blocked port did not forward while the link was down. The outage was {blackout}
 
 expect:
-  # no ageing: sw3 loses its root port at once; its blocked port becomes root port and passes listening and learning
+  # max_age does not apply, because sw3 loses its root port immediately. The blocked port becomes the root port and goes through
+  # the listening and learning states.
   - name: the blocked port waits for twice the forward delay
     always: 'tree.state["sw3","eth3"] != forwarding'
     during: cut.start .. cut.start + 29900ms
-  - name: and forwards then
+  - name: the blocked port forwards within 32.5 s
+    formerly: and forwards then
     eventually: 'tree.state["sw3","eth3"] == forwarding'
     of: cut.start
     within: 32500ms
     hold: 30s
-  - name: both ends were told
+  - name: the link loses its carrier within 100 ms
+    formerly: both ends were told
     eventually: not cut.up
     of: cut.start
     within: 100ms
-  - name: users are served again over the other way
+  - name: traffic recovers over the other path
+    formerly: users are served again over the other way
     back: ping.ok
     of: cut.start
     within: 36s

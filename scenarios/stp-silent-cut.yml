@@ -1,7 +1,7 @@
 name: stp-silent-cut
 about: >
-  One link of a ring of switches dies silently (carrier stays): only the age of the last BPDU tells.
-  How long until the blocked port forwards, and how long do users wait?
+  One link in a ring of switches fails but keeps its carrier, so the switches detect the failure only when the last BPDU expires.
+  How long until the blocked port forwards, and how long is the outage?
 tags: [physics]
 
 lab: ../labs/ring-of-switches/ring-of-switches.clab.yml
@@ -34,23 +34,26 @@ measure:
 
 answer:
   - when: forwards
-    say: The blocked port forwarded after {not-forwarding}, and users were not served for {blackout}
-  - The blocked port did not forward until the link was back; users were not served for {blackout}
+    say: The blocked port forwarded after {not-forwarding}, and the outage was {blackout}
+  - The blocked port did not forward while the link was down. The outage was {blackout}
 
 expect:
-  # max_age (20 s) from the last BPDU, which is up to a hello (2 s) old, then twice the forward delay (15 s)
+  # The port waits max_age (20 s), minus the age of the last BPDU (up to one hello time, 2 s), plus twice the forward delay (15 s).
   - name: the blocked port waits for max_age and twice the forward delay
     always: 'tree.state["sw3","eth3"] != forwarding'
     during: cut.start .. cut.start + 47s
-  - name: and forwards then
+  - name: the blocked port forwards within 52.5 s
+    formerly: and forwards then
     eventually: 'tree.state["sw3","eth3"] == forwarding'
     of: cut.start
     within: 52500ms
     hold: 30s
-  - name: no switch was told
+  - name: the link keeps its carrier
+    formerly: no switch was told
     always: cut.up
     during: cut
-  - name: users are served again over the other way
+  - name: traffic recovers over the other path
+    formerly: users are served again over the other way
     back: ping.ok
     of: cut.start
     within: 56s

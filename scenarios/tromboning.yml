@@ -1,7 +1,7 @@
 name: tromboning
 about: >
-  Client and server stand at one site, and the gateway between them moves to the stateful firewall of the other site.
-  How much longer is the way, and what do the firewalls drop?
+  A client and a server are at the same site, and the gateway between them moves to the stateful firewall at the other site.
+  How much longer does the path become, and which packets do the firewalls drop?
 tags: [firewall]
 
 lab:
@@ -12,18 +12,24 @@ params:
   routing:
     default: symmetric
     choices: [symmetric, asymmetric]
-    about: 'whether answers follow the gateway, or stay with the firewall of site a'
+    about: 'whether replies follow the gateway (symmetric) or stay on the site A firewall (asymmetric)'
   sync:
     default: conntrackd
     choices: [conntrackd, no-sync]
-    about: 'whether the firewalls tell each other of their connections'
+    about: 'whether the firewalls synchronize their connection state'
   liberal: { default: 0, min: 0, max: 1, about: '1: the firewalls do not check TCP windows' }
   front:
     default: 5ms
     min: 1ms
     max: 100ms
-    about: one-way delay between the sites, for clients and conntrackd
-  back: { default: 6ms, min: 1ms, max: 100ms, about: 'the same in the VLAN of the server' }
+    about: one-way delay between the sites in the client VLAN, which also carries conntrackd traffic
+  back:
+    {
+      default: 6ms,
+      min: 1ms,
+      max: 100ms,
+      about: 'one-way delay between the sites in the server VLAN',
+    }
 
 observe:
   gateway: { arp: { address: 10.0.10.1, nodes: [client] } }
@@ -45,7 +51,7 @@ timeline:
     faults:
       - impair: { link: dci-front, delay: $front }
       - impair: { link: dci-back, delay: $back }
-  # as for maintenance: fw-a hands the gateway over, and goes on forwarding
+  # As in planned maintenance, fw-a hands over the gateway address and keeps forwarding.
   - { id: moved, at: 4s, for: 14s, kill: { node: fw-a, service: keepalived, signal: TERM } }
 
 recovery: { until: ready, at-most: 30s }
@@ -65,17 +71,18 @@ measure:
 
 answer:
   - when: failing > 50%
-    say: After the move {failing} of new connections failed, and the firewalls dropped {drops-after} packets
+    say: After the gateway moved, {failing} of new connections failed, and the firewalls dropped {drops-after} packets
   - when: hanging > 5s
-    say: After the move an open session hung for {hanging}, a new request took {request-after}, and the firewalls dropped {drops-after} packets
-  - The way grew from {hops-before} to {hops-after} links and the round trip to {rtt-after}; a request took {request-after}, and the firewalls dropped {drops-after} packets
+    say: After the gateway moved, an open session hung for {hanging}, a new request took {request-after}, and the firewalls dropped {drops-after} packets
+  - The path grew from {hops-before} to {hops-after} links, and the round-trip time to {rtt-after}. A request took {request-after}, and the firewalls dropped {drops-after} packets
 
 expect:
   - name: the client follows the gateway
     eventually: gateway.owner["client"] == fw-b
     of: moved.start
     within: 2s
-  - name: the session goes on
+  - name: the open session keeps working
+    formerly: the session goes on
     always: session.answered
     during: *after
   - name: new connections are answered

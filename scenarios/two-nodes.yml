@@ -1,5 +1,5 @@
 name: two-nodes
-about: Does a ping notice two seconds of loss, and is everything back afterwards?
+about: Does a ping detect two seconds of packet loss, and does it recover afterwards?
 lab: ../labs/two-nodes/two-nodes.clab.yml
 
 probes:
@@ -22,17 +22,19 @@ measure:
 
 answer:
   - when: back and noticed > 0s
-    say: The ping noticed the loss, for {noticed} of two seconds, and was well again at the end
+    say: The ping detected the loss for {noticed} of the 2 s, and had recovered by the end of the run
   - when: back
-    say: The ping did not notice the loss, and was well at the end
-  - The ping was not well again at the end
+    say: The ping did not detect the loss, and was working at the end of the run
+  - The ping had not recovered by the end of the run
 
 expect:
-  - name: the black hole is seen
+  - name: ping detects the black hole
+    formerly: the black hole is seen
     eventually: not ping.ok
     of: dead.start
     within: 1s
-  - name: ping is well again soon
+  - name: ping recovers within 2 s
+    formerly: ping is well again soon
     back: ping.ok
     of: dead.end
     within: 2s

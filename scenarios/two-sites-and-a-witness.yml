@@ -1,7 +1,7 @@
 name: two-sites-and-a-witness
 about: >
-  A database over two sites and a witness (etcd): each link between them loses frames in turn, then a site is cut off. What do
-  the users of each site notice, and is anything lost that they were told was written?
+  An etcd cluster spans two sites and a witness. Each link between them loses packets in turn, and then one site is isolated.
+  How long is the outage at each site, and are any acknowledged writes lost?
 tags: [cluster]
 
 lab:
@@ -9,12 +9,12 @@ lab:
   env: { HEARTBEAT: $heartbeat in ms, ELECTION: 10 * $heartbeat in ms }
 
 params:
-  loss: { default: 30%, min: 0%, max: 100%, about: 'loss of each frame, both ways' }
+  loss: { default: 30%, min: 0%, max: 100%, about: 'random packet loss in each direction' }
   heartbeat:
     default: 100ms
     min: 10ms
     max: 5s
-    about: "etcd's own; an election begins after ten"
+    about: "etcd heartbeat interval (etcd's default is 100ms); the election timeout is ten intervals"
 
 observe:
   db: { quorum: { poll: 500ms } }
@@ -23,7 +23,7 @@ probes:
     ledger:
       store: etcd
       from: [users-a, users-b]
-      # the member of the own site first; the others are behind it
+      # Clients try the member at their own site first, then the member at the other site.
       to: { users-a: [etcd-a, etcd-b], users-b: [etcd-b, etcd-a] }
       rate: 2/s
 
@@ -50,21 +50,24 @@ measure:
 answer:
   - when: lost == 0
     say: >
-      Users of site a could not write for {outage-a[cut]} while it was cut off, those of site b for {outage-b[cut]}. Links that lose
-      frames cost them up to {lossy-a} and {lossy-b}. None of {acknowledged} writes that they were told of was lost
+      While site A was isolated, the write outage was {outage-a[cut]} at site A and {outage-b[cut]} at site B. Packet loss caused
+      outages of up to {lossy-a} at site A and {lossy-b} at site B. None of {acknowledged} acknowledged writes was lost
   - >
-    {lost} of {acknowledged} writes that users were told of were lost. Users of site a could not write for {outage-a[cut]} while it was
-    cut off, those of site b for {outage-b[cut]}
+    {lost} of {acknowledged} acknowledged writes were lost. While site A was isolated, the write outage was {outage-a[cut]} at site A
+    and {outage-b[cut]} at site B
 
 expect:
-  - name: nothing that was acknowledged is lost
+  - name: no acknowledged write is lost
+    formerly: nothing that was acknowledged is lost
     always: orders.lost == 0
     during: run
-  - name: the site with the witness goes on
+  - name: the site that reaches the witness keeps working
+    formerly: the site with the witness goes on
     always: db.leader != none
     during: cut
     budget: { total: 30 * $heartbeat + 2s }
-  - name: the site that is cut off stops within an election
+  - name: the isolated site has no leader after the election timeout
+    formerly: the site that is cut off stops within an election
     eventually: db.role["etcd-a"] == no-leader
     of: cut.start
     within: 20 * $heartbeat + 1s

@@ -1,14 +1,14 @@
 name: vrrp-loss
 about: >
-  Random loss towards the backup of a VRRP pair. A backup becomes master when nothing was heard for three adverts and a
-  skew; it steps back at the next advert that it hears. How often does the backup
-  become master in ten minutes, against the model?
+  The link to the backup of a VRRP pair has random packet loss. The backup becomes master when it receives no advertisement for three
+  intervals plus the skew time, and returns to backup at the next advertisement. How often does it become master in ten minutes,
+  compared with a probability model?
 tags: [physics]
 
 lab: { file: ../labs/vrrp-pair/vrrp-pair.clab.yml, env: { ADVERT: $advert in s } }
 
 params:
-  loss: { default: 50%, min: 0%, max: 100%, about: 'loss of each frame towards the backup' }
+  loss: { default: 50%, min: 0%, max: 100%, about: 'random packet loss toward the backup' }
   advert: { default: 1s, min: 100ms, max: 10s, about: 'VRRP advertisement interval' }
 
 observe:
@@ -30,17 +30,19 @@ measure:
 answer:
   - when: episodes > 0 and $loss == 50% and $advert == 1s
     say: >
-      The backup became master {episodes} times in ten minutes, for {dual-master} together; a model in which each advert is lost with
-      this probability expects 39 times, give or take 5
+      The backup became master {episodes} times in ten minutes, for {dual-master} in total. A model with independent loss of each
+      advertisement predicts 39 ± 5 times
   - when: episodes > 0
-    say: The backup became master {episodes} times in ten minutes, for {dual-master} together
+    say: The backup became master {episodes} times in ten minutes, for {dual-master} in total
   - The backup never became master in ten minutes
 
 expect:
-  - name: never without a master
+  - name: there is always a master
+    formerly: never without a master
     always: gw.masters >= 1
     during: run
-  - name: one master again
+  - name: r1 is the only master soon after the loss ends
+    formerly: one master again
     back: gw.master == r1
     of: lossy.end
     within: 5 * $advert

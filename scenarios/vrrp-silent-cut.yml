@@ -1,7 +1,7 @@
 name: vrrp-silent-cut
 about: >
-  The link of a gateway's master goes dead, and no interface says so. How long is the client without its gateway, and how long
-  are there two masters? Ten seconds, on any kernel.
+  The link of the VRRP master fails but keeps its carrier. How long is the gateway unreachable for the client, and how long are there
+  two masters? This scenario takes ten seconds and runs on any kernel.
 tags: [host]
 
 lab: { file: ../labs/gateway-pair/gateway-pair.clab.yml, env: { ADVERT: $advert in s } }
@@ -31,18 +31,20 @@ measure:
 answer:
   - when: dual-master > 0s
     say: >
-      The client was without its gateway for {outage}, and there were two masters for {dual-master}
-  - The client was without its gateway for {outage}, and there were never two masters
+      The gateway was unreachable for {outage}, and there were two masters for {dual-master}
+  - The gateway was unreachable for {outage}, and there were never two masters
 
 expect:
   - name: the backup takes over
     eventually: gw.masters == 2
     of: dead.start
     within: 3s
-  - name: nobody is told that the link is dead
+  - name: the link keeps its carrier
+    formerly: nobody is told that the link is dead
     always: cable.up
     during: run
-  - name: one master again
+  - name: r1 is the only master soon after the link recovers
+    formerly: one master again
     back: gw.master == r1
     of: dead.end
     within: 3s

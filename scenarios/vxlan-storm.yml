@@ -1,7 +1,7 @@
 name: vxlan-storm
 about: >
-  The same broken network card as in flat-vlan-storm, on a VLAN that is stretched over a routed network as VXLAN. Does the
-  storm cross, what gives way first, and does storm control on one port help?
+  A faulty network card floods a VLAN with broadcasts, as in flat-vlan-storm. Here, VXLAN stretches the VLAN over a routed network.
+  Does the storm reach the other site, what fails first, and does storm control on one port help?
 tags: [physics]
 
 lab:
@@ -9,14 +9,20 @@ lab:
   env: { DCI: $dci in mbit, STORM_CONTROL: $control }
 
 params:
-  rate: { default: 5k/s, min: 1/s, max: 20k/s, about: 'broadcasts a second from the broken card' }
-  size: { default: 100B, min: 60B, max: 1464B, about: 'of each, 50 bytes more in the tunnel' }
-  dci: { default: 2mbit, min: 100kbit, max: 10mbit, about: 'rate of the link between the sites' }
+  rate: { default: 5k/s, min: 1/s, max: 20k/s, about: 'broadcast rate of the faulty card' }
+  size:
+    {
+      default: 100B,
+      min: 60B,
+      max: 1464B,
+      about: 'size of each broadcast frame (the tunnel adds 50 bytes)',
+    }
+  dci: { default: 2mbit, min: 100kbit, max: 10mbit, about: 'bandwidth of the inter-site link' }
   control:
     default: 1000000
     min: 1
     max: 1000000
-    about: 'broadcasts a second that the port of the card lets in'
+    about: "storm control limit on the faulty card's switch port, in broadcasts per second"
 
 observe:
   gw: { vrrp: { group: 51 } }
@@ -63,21 +69,22 @@ measure:
 answer:
   - when: not-served > 0s and overflow-dci > 0/s and overflow-elsewhere == 0/s
     say: >
-      The storm crossed, and the link between the sites gave way first: users of both sites lost up to {lost} of their packets to each
-      other, and were not served for {not-served}. The routed network under it was down for {underlay-down}
+      The storm reached the other site, and the inter-site link was overloaded first. Users lost up to {lost} of their packets between
+      the sites, and loss was 5 % or more for {not-served}. The routed underlay was down for {underlay-down}
   - when: not-served == 0s and $control < 1000000
     say: >
-      Storm control on one port helped: users of both sites lost up to {lost} of their packets to each other, and were served all the
-      time
+      Storm control on one port helped. Users lost up to {lost} of their packets between the sites, and had no outage
   - >
-    Users of both sites lost up to {lost} of their packets to each other, and were not served for {not-served}. The routed network
-    under them was down for {underlay-down}
+    Users lost up to {lost} of their packets between the sites, and loss was 5 % or more for {not-served}. The routed underlay was
+    down for {underlay-down}
 
 expect:
-  - name: the site of the card serves itself
+  - name: traffic within the site of the faulty card keeps working
+    formerly: the site of the card serves itself
     always: within-site.ok
     during: storm
-  - name: everything is back without anybody's help
+  - name: inter-site traffic recovers within 30 s after the storm
+    formerly: everything is back without anybody's help
     back: between-sites.ok
     of: storm.end
     within: 30s
