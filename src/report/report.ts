@@ -99,7 +99,7 @@ export interface ReportBudgetUse {
 export interface ReportCheck {
   name: string;
   /** Earlier names of the check. Absent if it was never renamed. */
-  formerly?: string[];
+  formerly?: string[] | undefined;
   form: 'always' | 'never' | 'back' | 'eventually' | 'that' | 'settled';
   outcome: 'pass' | 'fail' | 'inconclusive' | 'known';
   expected: string;
