@@ -1,15 +1,15 @@
-# One service at two sites under three addresses, so that three designs meet the same fault at the same moment.
+# One service runs at two sites with three addresses, so that three failover designs can be tested with the same fault.
 #
 #   users-a               users-b
-#     r-a ------ wan ------ r-b         eBGP with each other, and each with the server of its site
-#    sw-a ====== dci ====== sw-b        10.0.0.0/24; only VRRP and its address need the dci
+#     r-a ------ wan ------ r-b         eBGP between the routers, and from each router to its local server
+#    sw-a ====== dci ====== sw-b        10.0.0.0/24; only VRRP and its address use the dci link
 #   server-a              server-b      TCP port 7000 answers each line with the server's name
 #
 #   10.0.0.100   VRRP on the stretched VLAN; server-a is master
 #   192.0.2.1    a host route, on both loopbacks; server-b announces it with a longer AS path
 #   192.0.2.2    anycast, on both loopbacks; each site serves its own users
 #
-# TIMERS is plain (VRRP adverts every second, BGP hold time 9 s) or tuned (adverts and BFD every 300 ms, more gratuitous ARP).
+# TIMERS is plain (VRRP advertisements every second, BGP hold time 9 s) or tuned (VRRP and BFD every 300 ms, more gratuitous ARP).
 name: anycast-sites
 
 topology:
@@ -28,9 +28,9 @@ topology:
       exec:
         - &bfd sh -c '[ ${TIMERS:=plain} = plain ] || vtysh -c configure -c "router bgp" -c "neighbor lan bfd"'
     servers:
-      # the image that has both FRR and keepalived
+      # This image has both FRR and keepalived.
       image: chaos/firewall
-      # a server that forwards would pass on what still comes for an address that it has given up
+      # With forwarding on, a server would forward packets for an address that it has released.
       sysctls: { net.ipv4.ip_forward: 0 }
       binds:
         - config/daemons:/etc/frr/daemons:ro

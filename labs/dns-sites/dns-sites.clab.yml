@@ -1,4 +1,4 @@
-# One name, two sites. gdnsd answers with site a while that passes its health check, else with site b.
+# DNS failover between two sites. gdnsd returns the address of site A while its health check passes, and site B otherwise.
 #
 #   users --.            .-- uplink-a -- web-a  10.1.0.10
 #            internet ---

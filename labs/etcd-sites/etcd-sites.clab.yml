@@ -1,5 +1,5 @@
-# An etcd cluster over two sites and a witness. Each pair of sites has a link of its own, and what two members say to each
-# other takes no other way: with their link it is lost.
+# An etcd cluster across two sites and a witness. Each pair of members has its own link. There are no backup routes, so two
+# members cannot reach each other when their link fails.
 #
 #   users-a -- etcd-a ==== a-b ==== etcd-b -- users-b
 #                 \                   /
@@ -16,10 +16,10 @@ topology:
       image: chaos/etcd
       env:
         ETCD_INITIAL_CLUSTER: etcd-a=http://10.0.0.1:2380,etcd-b=http://10.0.0.2:2380,witness=http://10.0.0.3:2380
-        # ms; etcd's own defaults
+        # In milliseconds. These are etcd's defaults.
         ETCD_HEARTBEAT_INTERVAL: ${HEARTBEAT:=100}
         ETCD_ELECTION_TIMEOUT: ${ELECTION:=1000}
-      # users reach the other members through the one of their site
+      # Clients reach the other members through the member at their own site.
       sysctls: { net.ipv4.ip_forward: 1 }
     users:
       image: chaos/linux

@@ -1,15 +1,15 @@
 # One VLAN at two sites, 10.0.0.0/24, with spanning tree on both switches.
 #
-#   a1   bad              b1  b2  quiet       quiet sends nothing until it is asked
+#   a1   bad              b1  b2  quiet       the host "quiet" only sends replies
 #    leaf-a ===== dci ===== leaf-b
 #
-# INTERCONNECT says what joins them (config/leaf.sh): trunk, guarded-trunk, evpn or evpn-no-flood.
+# INTERCONNECT selects how the sites are connected: trunk, guarded-trunk, evpn or evpn-no-flood. See config/leaf.sh.
 name: evpn-sites
 
 topology:
   defaults:
     kind: linux
-    # without IPv6 a host does not announce itself when its link comes up
+    # IPv6 is disabled so that hosts send nothing when their link comes up.
     sysctls: { net.ipv6.conf.all.disable_ipv6: 1, net.ipv6.conf.default.disable_ipv6: 1 }
   groups:
     hosts:

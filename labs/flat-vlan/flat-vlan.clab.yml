@@ -1,7 +1,7 @@
-# One flat VLAN over three switches in a ring, with STP: a router pair (VRRP) that it carries, two hosts that talk, and a
-# host with a broken network card.
+# One flat VLAN across a ring of three switches with STP. The VLAN has a VRRP router pair, two hosts that exchange traffic,
+# and a host with a faulty network card.
 #
-#      r1 h1                    ports are faster than trunks, as between sites: one port can fill a trunk
+#      r1 h1                    access ports are faster than trunks, so one port can saturate a trunk
 #       sw1  (root)
 #   trunk12  trunk13
 #     sw2 trunk23 sw3           sw3 blocks its end of trunk23

@@ -1,5 +1,5 @@
-# Two cluster nodes, one in each site, with a floating address for the users. They hear each other over a link of their own
-# between the sites (heartbeat); a quorum device in a third place has a vote, where the configuration says so.
+# A cluster with one node at each site and a floating IP address for the users. The nodes communicate over a dedicated
+# heartbeat link. With CLUSTER=quorum-device, a quorum device at a third site also has a vote.
 #
 #   users-a          users-b       users 10.0.10.0/24, the floating address 10.0.10.100
 #      |                |

@@ -1,5 +1,5 @@
-# A Galera cluster (MariaDB) over two sites, and an arbitrator, which has a vote and no data. Each pair of sites has a link
-# of its own, and what two members say to each other takes no other way: with their link it is lost, or goes by a third.
+# A Galera (MariaDB) cluster across two sites, with an arbitrator that votes but stores no data. Each pair of members has its
+# own link and no backup route. When a link fails, messages are lost unless Galera relays them through the third member.
 #
 #   users-a -- db-a ==== a-b ==== db-b -- users-b
 #                 \                   /
@@ -16,11 +16,11 @@ topology:
       image: chaos/mariadb
       env:
         GALERA_MEMBERS: 10.0.0.1,10.0.0.2
-        # the write-set cache (what a member that was away can be sent), and how large the data are
+        # GCACHE is the write-set cache, from which a returning member gets the writes it missed. DATA is the tablespace size.
         MARIADB_SETTINGS: wsrep_provider_options=gcache.size=${GCACHE:=128M};innodb_data_file_path=ibdata1:${DATA:=12M}:autoextend
-        # a member that needs a copy of everything aborts to get it
+        # A member aborts when it needs a full copy of the data. Restart it after 5 seconds.
         MARIADB_RESTART: 5
-      # users reach the other members through the one of their site
+      # Clients reach the other members through the member at their own site.
       sysctls: { net.ipv4.ip_forward: 1 }
     users:
       image: chaos/linux

@@ -1,5 +1,5 @@
-# One VLAN over two sites, each with a gateway of its own at the same address: the switches keep VRRP adverts and the gateway's
-# ARP from crossing, so both routers are master.
+# One VLAN across two sites. Each site has its own gateway with the same address. The switches block VRRP advertisements and
+# the gateway's ARP between the sites, so both routers are master.
 #
 #   host-a -- sw-a ==== dci ==== sw-b -- host-b        10.0.0.0/24, gateway 10.0.0.254
 #              |                  |

@@ -1,4 +1,4 @@
-# Four OSPF routers in a square: a short way from the client to the server, and a long one.
+# Four OSPF routers in a square, with a short path and a long path from the client to the server.
 #
 #   client -- r1 --direct-- r2 -- server
 #             |             |

@@ -1,5 +1,5 @@
-# Redis with Sentinel over two sites, as in redis-sites, with a load balancer at each site in front of it. Users know no Redis
-# server, only the haproxy of their site, and that finds the master by its health check.
+# Redis with Sentinel at two sites, as in redis-sites, with a load balancer at each site. Clients connect only to the HAProxy
+# at their own site, which finds the master with a health check.
 #
 #   users-a   lb-a                    lb-b   users-b
 #         \   /                          \   /
@@ -20,12 +20,12 @@ topology:
         SENTINEL_WATCHES: 10.1.0.1
         SENTINEL_QUORUM: 2
         SENTINEL_SETTINGS: down-after-milliseconds ${DOWN_AFTER:=5000}
-        # how many replicas must have heard of a write lately, or the master takes none; 0: it always does
+        # The master accepts writes only if MIN_REPLICAS replicas responded within MAX_LAG seconds. 0 disables this rule.
         REDIS_SETTINGS: min-replicas-to-write ${MIN_REPLICAS:=0}; min-replicas-max-lag ${MAX_LAG:=3}
     balancers:
       image: chaos/haproxy
       binds:
-        # role: whoever says that it is master; sentinels: whom most sentinels say it is
+        # With "role", any server that reports itself as master is used. With "sentinels", most sentinels must also agree.
         - config/${MASTER_BY:=role}.haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
     users:
       image: chaos/linux

@@ -1,4 +1,4 @@
-# Redis with Sentinel over two sites in one subnet: the master is at site a, both replicas and two of three sentinels at b.
+# Redis with Sentinel at two sites in one subnet. The master is at site A. Both replicas and two of three sentinels are at site B.
 #
 #   users-a -- sw-a ==== wan ==== sw-b -- users-b
 #               |                 /  \
@@ -17,7 +17,7 @@ topology:
         SENTINEL_WATCHES: 10.1.0.1
         SENTINEL_QUORUM: 2
         SENTINEL_SETTINGS: down-after-milliseconds ${DOWN_AFTER:=5000}
-        # how many replicas must have heard of a write lately, or the master takes none; 0: it always does
+        # The master accepts writes only if MIN_REPLICAS replicas responded within MAX_LAG seconds. 0 disables this rule.
         REDIS_SETTINGS: min-replicas-to-write ${MIN_REPLICAS:=0}; min-replicas-max-lag ${MAX_LAG:=3}
     users:
       image: chaos/linux

@@ -4,8 +4,8 @@
 #     ring12  ring13
 #      sw2 ring23 sw3       sw3 blocks its end of ring23
 #
-# Equal costs: sw2 and sw3 reach the root directly, and on the segment between them sw2 is designated (lower bridge id).
-# Links are slow (2 Mbit/s), because a ring may loop: what goes round then is a few thousand frames a second.
+# All costs are equal. sw2 and sw3 reach the root directly, and sw2 is the designated bridge on ring23 (lower bridge ID).
+# The links are slow (2 Mbit/s), which limits a loop to a few thousand frames per second.
 name: ring-of-switches
 
 topology:

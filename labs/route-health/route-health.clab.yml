@@ -1,11 +1,11 @@
 # Route health injection: a load balancer announces a service's address by BGP while its health check passes.
 #
 #            users
-#            router            prefers site a
-#       lb-a        lb-b       keepalived checks and balances (IPVS), FRR announces what is on the loopback
+#            router            prefers site A
+#       lb-a        lb-b       keepalived runs health checks and balances load (IPVS); FRR announces loopback addresses
 #       web-a       web-b      nginx
 #
-# The service has four addresses, each with another policy (config/keepalived.conf), so that all meet the same faults.
+# The service has four addresses with different policies (config/keepalived.conf), so that all are tested with the same faults.
 name: route-health
 
 topology:
@@ -13,14 +13,14 @@ topology:
     kind: linux
   groups:
     balancers:
-      # the image that has both FRR and keepalived
+      # This image has both FRR and keepalived.
       image: chaos/firewall
       binds:
         - config/daemons:/etc/frr/daemons:ro
         - config/__clabNodeName__.frr.conf:/etc/frr/frr.conf:ro
         - config/keepalived.conf:/etc/keepalived/keepalived.conf:ro
       exec:
-        # takes packets for the covering prefix, also while no address of it is on the loopback
+        # Accept packets for the covering prefix, even when none of its addresses is on the loopback.
         - ip route add local 198.51.100.0/24 dev lo
     servers:
       image: chaos/nginx

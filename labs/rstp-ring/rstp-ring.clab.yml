@@ -1,10 +1,10 @@
-# A triangle of Open vSwitches with RSTP, and a host on two of them.
+# A triangle of Open vSwitch bridges with RSTP, and a host on two of them.
 #
 #     h1 - sw1  (root)
 #     ring12  ring13
 #      sw2 ring23 sw3 - h3       sw3's end of ring23 is its alternate port
 #
-# Links are slow (2 Mbit/s), because a ring may loop.
+# The links are slow (2 Mbit/s) to limit the traffic if the ring forms a loop.
 name: rstp-ring
 
 topology:

@@ -1,6 +1,6 @@
-# Two VLANs stretched over two sites, and a pair of stateful firewalls between them. Client and server are both at site a.
+# Two VLANs stretched over two sites, with a pair of stateful firewalls between the VLANs. Client and server are both at site A.
 #
-#   client -- front-a ==== dci-front ==== front-b       10.0.10.0/24, gateway 10.0.10.1; VRRP and conntrackd speak here
+#   client -- front-a ==== dci-front ==== front-b       10.0.10.0/24, gateway 10.0.10.1; also carries VRRP and conntrackd
 #                |                           |
 #              fw-a                        fw-b
 #                |                           |
@@ -11,7 +11,7 @@ topology:
   defaults:
     kind: linux
   groups:
-    # SYNC: whether the firewalls tell each other of their connections
+    # SYNC selects one of the next two groups. It decides whether the firewalls synchronize their connection state.
     no-sync:
       image: chaos/firewall
       sysctls: &windows
@@ -26,7 +26,7 @@ topology:
         - *vrrp
         - *rules
         - ../two-site-firewall/config/__clabNodeName__.conntrackd.conf:/etc/conntrackd/conntrackd.conf:ro
-    # ROUTING: the server answers through the master, or always through the firewall of its site
+    # ROUTING selects one of the next two groups. The server replies through the VRRP master, or always through fw-a.
     symmetric:
       exec:
         - ip address add 10.0.30.10/24 dev eth1

@@ -1,4 +1,4 @@
-# Two sites, joined at layer 2 by one inter-site link (dci), with a firewall pair split over them.
+# Two sites connected at layer 2 by one inter-site link (dci). Each site has one firewall of a VRRP pair.
 #
 #   client-a          client-b        users 10.0.10.0/24, gateway 10.0.10.1 (the VIP)
 #      |                 |
@@ -10,9 +10,9 @@
 #      |
 #    server                           10.0.30.10
 #
-# The users' network has no address of its own on the firewalls: only the VIP is in 10.0.10.0/24 (the pair itself speaks
-# from 172.31.51.0/30). So only a master has a connected route to the users, only a master announces it in OSPF, and what
-# the server answers follows the VIP. With two masters there are two announcements, and each router takes the nearer one.
+# The VIP is the firewalls' only address in the client network 10.0.10.0/24. They talk to each other over 172.31.51.0/30.
+# Only a master therefore has a connected route to the clients and announces it in OSPF, so the server's replies follow the
+# VIP. With two masters there are two announcements, and each router uses the nearer one.
 name: two-site-firewall
 
 topology:
@@ -29,9 +29,9 @@ topology:
     firewalls:
       image: chaos/firewall
       env:
-        # seconds; VRRPv3 knows hundredths
+        # The advertisement interval in seconds. VRRPv3 supports steps of 0.01 s.
         ADVERT: ${ADVERT:=1}
-        # seconds until a master that heard a lesser one tells everybody its address once more (keepalived's default: 5)
+        # Seconds until the master repeats its gratuitous ARP after a lower-priority advertisement. keepalived's default is 5.
         GARP_DELAY: ${GARP_DELAY:=5}
       binds:
         - config/nftables.conf:/etc/nftables.conf:ro

@@ -1,4 +1,4 @@
-# Two VRRP routers on one switch: the smallest lab in which two masters can be had.
+# Two VRRP routers on one switch. This is the smallest lab that can have two masters.
 #
 #   r1 (priority 150) -- to-r1 -- sw -- to-r2 -- r2 (priority 100)        VIP 10.0.0.254
 name: vrrp-pair
@@ -9,7 +9,7 @@ topology:
       kind: linux
       image: chaos/keepalived
       env:
-        # seconds; VRRPv3 knows hundredths
+        # The advertisement interval in seconds. VRRPv3 supports steps of 0.01 s.
         ADVERT: ${ADVERT:=1}
       binds:
         - config/__clabNodeName__.conf:/etc/keepalived/keepalived.conf:ro

@@ -1,10 +1,10 @@
 # The same VLAN at two sites, carried over a routed network as VXLAN (flood and learn, one peer: RFC 7348).
 #
 #   r1 h1 bad            r2 h2       one broadcast domain, VIP 10.0.0.254
-#     leaf-a            leaf-b       a bridge and a VXLAN end point each
-#      ra ===== dci ===== rb         OSPF tells each where the other's end point is: hello 2 s, dead after 8 s
+#     leaf-a            leaf-b       each has a bridge and a VXLAN endpoint
+#      ra ===== dci ===== rb         OSPF provides the routes between the endpoints: hello 2 s, dead interval 8 s
 #
-# Storm control is a limit of broadcasts that come in from the port of `bad`, in frames a second; the default is none.
+# STORM_CONTROL limits the broadcasts that leaf-a accepts from the host "bad", in frames per second. The default is no limit.
 name: vxlan-sites
 
 topology:

@@ -9,7 +9,7 @@ clients: list[socket.socket] = []
 
 
 def answer(client: socket.socket) -> bool:
-    """Returns whether the client is still there."""
+    """Returns whether the client is still connected."""
     try:
         received = client.recv(4096)
         client.sendall(name * received.count(b"\n"))

@@ -1,5 +1,5 @@
 # Usage: leaf.sh SITE OTHER_SITE PORT...
-# Puts the ports into br0, and joins the other site over eth9 as $INTERCONNECT says.
+# Adds the ports to br0, and connects to the other site over eth9 with the method in $INTERCONNECT.
 set -eu
 site=$1 other=$2
 shift 2
@@ -27,7 +27,7 @@ table bridge storm_control {
 EOF
 }
 
-# BGP tells where addresses are, and the leaf answers ARP for remote ones. The argument is FRR's mode of flooding.
+# BGP distributes the addresses, and the leaf answers ARP requests for remote hosts. The argument is FRR's flooding mode.
 evpn() {
   ip -batch - <<EOF
 address add 192.168.0.$site/30 dev eth9
@@ -49,7 +49,7 @@ router bgp 65000
   flooding $1"
 }
 
-# site 2 has the root bridge
+# Site 2 has the root bridge.
 ip link set br0 up type bridge priority $((other * 4096))
 ip address add "10.0.0.$site/24" dev br0
 for port; do ip link set "$port" master br0; done

@@ -3,7 +3,7 @@
     <crm_config>
       <cluster_property_set id="options">
         <nvpair id="stonith-enabled" name="stonith-enabled" value="true"/>
-        <!-- a node that is alone waits so long for others when it starts -->
+        <!-- How long a node waits for its peers at startup. -->
         <nvpair id="dc-deadtime" name="dc-deadtime" value="5s"/>
       </cluster_property_set>
     </crm_config>
@@ -21,7 +21,7 @@
       </primitive>
       <primitive id="power" class="stonith" type="fence_lab">
         <instance_attributes id="power-parameters">
-          <!-- both would turn each other off at once: the one that holds the address has 3 s more to do it -->
+          <!-- Delay the fencing of node-a, which has the address, so that the nodes do not power off each other at once. -->
           <nvpair id="power-delay" name="pcmk_delay_base" value="node-a:3s"/>
         </instance_attributes>
       </primitive>

@@ -3,7 +3,7 @@
     <crm_config>
       <cluster_property_set id="options">
         <nvpair id="stonith-enabled" name="stonith-enabled" value="false"/>
-        <!-- a node that is alone waits so long for others when it starts -->
+        <!-- How long a node waits for its peers at startup. -->
         <nvpair id="dc-deadtime" name="dc-deadtime" value="5s"/>
       </cluster_property_set>
     </crm_config>
