@@ -112,13 +112,13 @@ export class FrameFates {
     const same = inFlight.nearest(key, likelyNs);
     const original = way.takeOriginal(key);
     if (original !== undefined && offNs(original) < offNs(same)) {
-      this.#comments.set(index, `a duplicate made by ${orOf(original.acting.duplicating)}`);
+      this.#comments.set(index, `duplicated by ${orOf(original.acting.duplicating)}`);
       return;
     }
     const entered = same ?? inFlight.original(bytes, likelyNs);
     if (entered === undefined) {
       if (acting.sending.length > 0)
-        this.#comments.set(index, `put here by ${orOf(acting.sending)}`);
+        this.#comments.set(index, `injected by ${orOf(acting.sending)}`);
       return;
     }
     inFlight.remove(entered);
@@ -163,7 +163,7 @@ export class FrameFates {
 
 function lostText({ dropping }: Acting): string {
   return dropping.length === 0
-    ? 'not delivered, and no fault was in force here'
+    ? 'not delivered, although no fault was active on this link'
     : `dropped by ${orOf(dropping)}`;
 }
 

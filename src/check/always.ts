@@ -60,8 +60,7 @@ export function judgeAlways(check: Always, context: CheckContext): Finding {
   const lengthNs = span.toNs - span.fromNs;
   const leftoverNs = leftoverNsOf(check.expression, context);
   if (violations.length === 0 && lengthNs < leftoverNs) {
-    const window = `the window of ${textOfNs(lengthNs)}`;
-    const why = `${window} is shorter than the resolution of the signal, ${textOfNs(leftoverNs)}: nobody may have looked`;
+    const why = `the window (${textOfNs(lengthNs)}) is shorter than the signal's resolution (${textOfNs(leftoverNs)}), so it may contain no sample`;
     return cannotSay(why, shown);
   }
   const atWorst = spansWhere(stretches, (value) => value === bad || value === null);
@@ -114,7 +113,7 @@ function judgeNone(spent: Spent): Judged {
   );
   if (certain.length > 0) return { use, verdict: 'fail' };
   if (violations.length > 0) {
-    const note = `seen only within ${textOfNs(resolutionNs)} of the window's edge, the resolution of the signal`;
+    const note = `the violation may lie outside the window: it is within the signal's resolution (${textOfNs(resolutionNs)}) of the window's start or end`;
     return { use, verdict: 'inconclusive', note };
   }
   if (unknownNs > resolutionNs) return { use, verdict: 'inconclusive', note: unknownNote(spent) };
@@ -184,7 +183,7 @@ function judgeUse(use: BudgetUse, worst: number, spent: Spent): Judged {
 
 function unknownNote({ unknownNs }: Spent): string {
   const amount = Number.isFinite(unknownNs) ? textOfNs(unknownNs) : 'the rest';
-  return `not known for ${amount} of the window`;
+  return `no data for ${amount} of the window`;
 }
 
 /** The component that was nearest to its limit, or furthest beyond it, in proportion to the limit. */
@@ -200,13 +199,12 @@ function narrowest(uses: readonly BudgetUse[]): Margin | null {
   return nearest?.margin ?? null;
 }
 
-/** 'gw.masters <= 1 did not hold for 5.74 s in 7 episodes, longest 2.39 s' */
+/** 'gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s' */
 function observedText({ form, text }: Always, violations: readonly Span[]): string {
-  if (violations.length === 0)
-    return `${text} ${form === 'always' ? 'held throughout' : 'never held'}`;
-  const what = `${text} ${form === 'always' ? 'did not hold' : 'held'}`;
+  if (violations.length === 0) return `${text} was ${form} true`;
+  const what = `${text} was ${form === 'always' ? 'false' : 'true'}`;
   const total = textOfNs(totalNs(violations));
-  if (violations.length === 1) return `${what} for ${total} in one episode`;
+  if (violations.length === 1) return `${what} for ${total} in 1 episode`;
   const longest = textOfNs(longestNs(violations));
   return `${what} for ${total} in ${countText(violations.length, 'episode')}, longest ${longest}`;
 }

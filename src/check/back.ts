@@ -35,7 +35,7 @@ export function judgeBack(check: Back, context: CheckContext): Finding {
   const edge = resolveEdge(check.of, context.times);
   if (!edge.found) return cannotSay(edge.why);
   const { endNs } = context.times;
-  if (edge.atNs >= endNs) return cannotSay('the run was over before this could be watched');
+  if (edge.atNs >= endNs) return cannotSay('the run ended before this check could start');
   const dueNs = edge.atNs + check.withinNs;
   const next = nextFaultEdge(context.times, dueNs);
   const toNs = Math.min(next?.atNs ?? Infinity, endNs);
@@ -47,7 +47,7 @@ export function judgeBack(check: Back, context: CheckContext): Finding {
   const seen: Seen = {
     edgeNs: edge.atNs,
     toNs,
-    until: toNs === next?.atNs ? next.text : 'the run was over',
+    until: toNs === next?.atNs ? next.text : 'the run ended',
     bad: spansWhere(stretches, (value) => value === false),
     unknown: spansWhere(stretches, (value) => value === null),
     leastNs: Math.max(check.holdNs, leftoverNsOf(check.expression, context)),
@@ -86,22 +86,20 @@ function conclude(
   const dueNs = edgeNs + withinNs;
   const last = bad.at(-1);
   if (last !== undefined && observed === null) {
-    const away = `${text} had not held for ${textOfNs(toNs - last.fromNs)} when ${until}`;
+    const away = `${text} had been false for ${textOfNs(toNs - last.fromNs)} when ${until}`;
     // away before the deadline, and nobody saw what came after it
     if (toNs <= dueNs) {
       return {
         outcome: 'inconclusive',
         observed: away,
-        notes: ['nobody saw whether it came back'],
+        notes: ['the run ended before the time limit, so recovery was not observed'],
       };
     }
-    return { outcome: 'fail', observed: away, notes: [] };
+    return { outcome: 'fail', observed: `did not recover: ${away}`, notes: [] };
   }
   const backNs = last?.toNs ?? edgeNs;
   const said =
-    last === undefined
-      ? `${text} held all the time`
-      : `${text} held again after ${textOfNs(backNs - edgeNs)}`;
+    last === undefined ? `${text} was always true` : `recovered after ${textOfNs(backNs - edgeNs)}`;
   const inconclusive = (note: string) =>
     ({ outcome: 'inconclusive', observed: said, notes: [note] }) as const;
   const margin = dueNs - backNs;
@@ -111,10 +109,10 @@ function conclude(
   if (margin < 0) return { outcome: 'fail', observed: said, notes: [] };
   const unknownNs = totalNs(unknown.filter((span) => span.toNs > dueNs));
   if (unknownNs > resolution)
-    return inconclusive(`not known for ${textOfNs(unknownNs)} after that`);
+    return inconclusive(`no data for ${textOfNs(unknownNs)} after the time limit`);
   const heldNs = toNs - backNs;
   if (toNs < dueNs || heldNs < leastNs) {
-    return inconclusive(`it was watched for ${textOfNs(heldNs)} only before ${until}`);
+    return inconclusive(`the recovery was observed for only ${textOfNs(heldNs)} before ${until}`);
   }
   return { outcome: 'pass', observed: said, notes: [] };
 }

@@ -19,8 +19,8 @@ export function blindEnds(run: RunFile, context: CheckContext): readonly string[
         stretchesOf(expression, histories, at).every(({ value }) => value === null),
       );
       if (blind === undefined) return [];
-      const why = whyNeverKnown(blind.expression, context, span) ?? `${blind.text} was not known`;
-      return [`${what} could not see: ${why}`];
+      const why = whyNeverKnown(blind.expression, context, span) ?? `${blind.text} was unknown`;
+      return [`${what} could not be evaluated: ${why}`];
     });
   });
 }
@@ -34,9 +34,9 @@ function endsOf({ id, guard, ends }: PlannedStep): readonly End[] {
   return [
     ...(guard === undefined
       ? []
-      : [{ what: `guard '${guard.name}' of '${id}'`, conditions: guard.conditions }]),
+      : [{ what: `guard '${guard.name}' of step '${id}'`, conditions: guard.conditions }]),
     ...(ends?.type === 'condition'
-      ? [{ what: `the condition that ends '${id}'`, conditions: ends.conditions }]
+      ? [{ what: `the end condition of step '${id}'`, conditions: ends.conditions }]
       : []),
   ];
 }

@@ -59,7 +59,7 @@ export function whyNeverKnown(
   );
   if (never.length === 0) return undefined;
   const which = unknownText(never, context.histories, span.toNs);
-  return `${which} ${never.length === 1 ? 'was' : 'were'} never known in this window`;
+  return `${which} had no value in this window`;
 }
 
 /** Says what part of a window was not watched. */
@@ -67,7 +67,7 @@ export function unwatchedNote(span: Span, context: CheckContext): string {
   const { endNs, reason, hasEnd } = context.times;
   if (span.toNs <= endNs) return '';
   const ended = hasEnd ? `the run ended (${reason})` : 'the log ends';
-  const why = reason === 'completed' ? 'the run was over' : ended;
-  if (span.toNs === Infinity) return `${why} before the window was`;
+  const why = reason === 'completed' ? 'the run ended' : ended;
+  if (span.toNs === Infinity) return `${why} before the end of the window`;
   return `${why} ${textOfNs(span.toNs - endNs)} before the end of the window`;
 }

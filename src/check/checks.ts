@@ -9,7 +9,7 @@ import { judgeEventually } from './eventually.ts';
 import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
 import { judgeThat } from './that-at.ts';
-import { textOfNs, listText } from './words.ts';
+import { countText, textOfNs, listText } from './words.ts';
 
 /** Judges one expectation. A check that crashes is inconclusive, with its error: never a pass, never another's end. */
 export function judgeCheck(check: PlannedCheck, context: CheckContext): CheckResult {
@@ -17,9 +17,11 @@ export function judgeCheck(check: PlannedCheck, context: CheckContext): CheckRes
   const known = check.known;
   // the parts of a budget may all have the same reason
   const notes = [...new Set(finding.notes)];
-  if (known !== null && finding.outcome === 'fail') notes.push(`known: ${known}`);
+  if (known !== null && finding.outcome === 'fail') notes.push(`expected failure: ${known}`);
   if (known !== null && finding.outcome === 'pass') {
-    notes.push(`this passes now, although it is marked known ("${known}"): take the mark away`);
+    notes.push(
+      `this check now passes but is marked as an expected failure ("${known}"): remove its 'known' key`,
+    );
   }
   return {
     name: check.name,
@@ -39,7 +41,7 @@ function judgeSafely(check: PlannedCheck, context: CheckContext): Finding {
     return withRequestFailures(check, judge(check, context), context);
   } catch (error) {
     const message = messageOf(error);
-    return cannotSay(`the check itself broke: ${message}`);
+    return cannotSay(`internal error in this check: ${message}`);
   }
 }
 
@@ -48,7 +50,7 @@ function judge(check: PlannedCheck, context: CheckContext): Finding {
     (path) => context.histories.get(path)?.declared === null,
   );
   if (undeclared.length > 0) {
-    return cannotSay(`how exactly ${listText(undeclared)} was measured is not in the log`);
+    return cannotSay(`the log does not record the resolution of ${listText(undeclared)}`);
   }
   switch (check.form) {
     case 'always':
@@ -73,7 +75,7 @@ function expectedText(check: PlannedCheck): string {
     case 'never':
       return `never ${check.text} during ${check.during.text}`;
     case 'back':
-      return `${check.text} again within ${textOfNs(check.withinNs)} of ${windowEdgeText(check.of, textOfNs)}`;
+      return `${check.text} is true again within ${textOfNs(check.withinNs)} of ${windowEdgeText(check.of, textOfNs)}`;
     case 'eventually': {
       const hold = check.holdNs > 0 ? `, for ${textOfNs(check.holdNs)}` : '';
       const within = textOfNs(check.withinNs);
@@ -88,8 +90,8 @@ function expectedText(check: PlannedCheck): string {
 
 function budgetText({ longestNs, totalNs, episodes }: PlannedBudget): string {
   const parts: string[] = [];
-  if (longestNs !== undefined) parts.push(`${textOfNs(longestNs)} at a time`);
-  if (totalNs !== undefined) parts.push(`${textOfNs(totalNs)} in all`);
-  if (episodes !== undefined) parts.push(`${String(episodes)} times`);
-  return parts.length === 0 ? '' : `, but for at most ${listText(parts)}`;
+  if (longestNs !== undefined) parts.push(`${textOfNs(longestNs)} per episode`);
+  if (totalNs !== undefined) parts.push(`${textOfNs(totalNs)} in total`);
+  if (episodes !== undefined) parts.push(countText(episodes, 'episode'));
+  return parts.length === 0 ? '' : `; may be false for at most ${listText(parts)}`;
 }

@@ -3,10 +3,11 @@ import { signalText } from '../scenario/signal-text.ts';
 
 /** 'gw.masters == 1 is false (gw.masters = 2)': a condition that does not hold, with what it reads */
 export function conditionText(condition: ConditionState): string {
-  const signals = Object.entries(condition.signals).map(
-    ([path, value]) => `${path} = ${condition.shown?.[path] ?? signalText(value, undefined)}`,
-  );
-  const state = condition.value === null ? 'not known' : String(condition.value);
+  // A condition that is a single signal already states that signal's value.
+  const signals = Object.entries(condition.signals)
+    .filter(([path]) => path !== condition.text)
+    .map(([path, value]) => `${path} = ${condition.shown?.[path] ?? signalText(value, undefined)}`);
+  const state = condition.value === null ? 'unknown' : String(condition.value);
   const what = signals.length === 0 ? '' : ` (${signals.join(', ')})`;
   const why = condition.because === undefined ? '' : `: ${condition.because.join('; ')}`;
   return `${condition.text} is ${state}${what}${why}`;

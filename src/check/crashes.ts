@@ -31,7 +31,9 @@ export function judgeCrashes(
     const cause = exit.t > 0 ? causeOf(exit, plan.steps, events) : undefined;
     if (cause === undefined) exits.push(exit);
     else if (!cause.stopsPrograms) {
-      attributed.push(`Attributed to step '${cause.step}' by its timing: ${listed([exit])}`);
+      attributed.push(
+        `probably caused by step '${cause.step}', based on its timing: ${listed([exit])}`,
+      );
     }
   }
   const allowed = exits.filter((exit) => allowedExits.some((rule) => allows(rule, exit, times)));
@@ -52,7 +54,7 @@ export function judgeCrashes(
       notes: [
         ...others.slice(0, MAX_LISTED).map(whyInconclusive),
         ...unexpected.slice(0, 1).map(howToAllow),
-        ...(allowed.length > 0 ? [`Allowed by may-exit: ${listed(allowed)}`] : []),
+        ...(allowed.length > 0 ? [`allowed by may-exit: ${listed(allowed)}`] : []),
         ...attributed.slice(0, MAX_LISTED),
       ],
       known: null,
@@ -89,18 +91,18 @@ function allows(rule: AllowedExit, exit: Exit, times: RunTimes): boolean {
 function listed(exits: readonly Exit[]): string {
   const texts = exits
     .slice(0, MAX_LISTED)
-    .map((exit) => `${exit.t > 0 ? `at ${textOfNs(exit.t)}` : 'during set-up'}, ${exitText(exit)}`);
+    .map((exit) => `${exit.t > 0 ? `at ${textOfNs(exit.t)}` : 'during setup'}, ${exitText(exit)}`);
   const more = exits.length - texts.length;
   return [...texts, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }
 
 function whyInconclusive(exit: Exit): string {
   return hasStatus(exit)
-    ? `Before the lab was ready, ${exitText(exit)}`
-    : `${exit.node}: ${exit.program} exited, and chaos cannot tell whether it crashed. The exit status of a background program needs Linux 6.15 or later.`;
+    ? `before the lab was ready, ${exitText(exit)}`
+    : `${exit.node}: ${exit.program} exited, and chaos cannot tell whether it crashed. Reading the exit status of a background program needs Linux 6.15 or later`;
 }
 
 function howToAllow({ node, program }: Exit): string {
   const name = /^[\w.-]+$/u.test(program) ? program : JSON.stringify(program);
-  return `If this exit is expected, add to the scenario: may-exit: [{ node: ${node}, program: ${name} }]`;
+  return `if this exit is expected, add this to the scenario: may-exit: [{ node: ${node}, program: ${name} }]`;
 }

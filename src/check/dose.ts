@@ -55,7 +55,7 @@ export function judgeDose(
 function notUndone(run: RunFile, events: readonly RunEvent[]): readonly string[] {
   if (livesOn(run)) return [];
   const what = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
-  return what.map((text) => `not undone: ${text}`);
+  return what.map((text) => `could not be undone: ${text}`);
 }
 
 /** Counted on every way that it was on, and no frame came by. */
@@ -125,7 +125,7 @@ function problemsOf(fault: FaultResult, times: RunTimes): readonly string[] {
       const asked = doseText(dose.quantity, dose.asked);
       const measured = doseText(dose.quantity, dose.measured);
       const n = `n = ${String(dose.interval !== null && isRead(dose.quantity) ? dose.hit : dose.seen)}`;
-      return `${fault.step}: ${dose.quantity} ${asked} asked, ${measured} measured (${n}) on ${dose.way}`;
+      return `${fault.step}: measured ${dose.quantity} ${measured}, configured ${asked} (${n}) on ${dose.way}`;
     });
   return [...failed, ...off];
 }
@@ -147,9 +147,9 @@ function untested(faults: readonly FaultResult[]): readonly string[] {
     return [
       // frames of its class never came
       ...(repeated.every((fault) => fault.needsFrames && metNothing(fault))
-        ? [`'${step}' met none of its frames (${describe})`]
+        ? [`no packet matched the filter of step '${step}' (${describe})`]
         : []),
-      ...inVain.map((reason) => `'${step}' had no effect: ${reason}`),
+      ...inVain.map((reason) => `step '${step}' had no effect: ${reason}`),
     ];
   });
 }

@@ -24,7 +24,7 @@ export function latestEdge(run: RunFile, events: readonly RunEvent[]): Lateness 
     if (worst === undefined || lateNs(event) > lateNs(worst)) worst = event;
   }
   if (worst === undefined || lateNs(worst) <= 0) return undefined;
-  const what = worst.edge === 'start' || worst.edge === 'on' ? 'began' : 'ended';
+  const what = worst.edge === 'start' || worst.edge === 'on' ? 'started' : 'ended';
   const text = `step '${worst.step}' ${what} ${textOfNs(lateNs(worst))} late`;
   return { ms: lateNs(worst) / 1e6, text };
 }
@@ -62,6 +62,6 @@ export function wrongLengths(events: readonly RunEvent[]): readonly string[] {
   return [...steps].flatMap(([id, { askedNs, realNs }]) => {
     const off = Math.abs(realNs - askedNs);
     if (off <= askedNs * LENGTH_OFF.share + LENGTH_OFF.ns) return [];
-    return [`${id} was in force for ${textOfNs(realNs)}, not for ${textOfNs(askedNs)}`];
+    return [`step '${id}' was active for ${textOfNs(realNs)} instead of ${textOfNs(askedNs)}`];
   });
 }

@@ -20,7 +20,7 @@ export function endedAtOnce(
     const isFelt = ends.holdNs > (ends.leftoverNs ?? 0);
     if (isFelt || event.since > played.startNs) continue;
     const lengthNs = played.endNs - played.startNs;
-    return `step '${event.step}' lasted ${textOfNs(lengthNs)} only: ${event.text} held already when it began`;
+    return `step '${event.step}' lasted only ${textOfNs(lengthNs)}: its end condition ${event.text} was already true when it started`;
   }
   return undefined;
 }

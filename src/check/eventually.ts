@@ -32,7 +32,7 @@ export function judgeEventually(check: Eventually, context: CheckContext): Findi
   if (!edge.found) return cannotSay(edge.why);
   const { endNs } = context.times;
   const fromNs = edge.atNs;
-  if (fromNs >= endNs) return cannotSay('the run was over before this could be watched');
+  if (fromNs >= endNs) return cannotSay('the run ended before this check could start');
   const deadline = { fromNs, toNs: fromNs + check.withinNs };
   const shown = { fromNs, toNs: Math.min(deadline.toNs + check.holdNs, endNs) };
   const unknown = whyNeverKnown(check.expression, context, shown);
@@ -91,13 +91,13 @@ function leftoverOf(
 ): Leftover {
   const lastedNs = before.toNs - edgeNs;
   if (lastedNs < holdNs) return { lastedNs, doubt: undefined };
-  const lasted = `it held for ${textOfNs(lastedNs)} more, as before the edge`;
+  const lasted = `the condition was already true before the window and stayed true for ${textOfNs(lastedNs)}`;
   if (lastedNs >= withinNs) {
-    return { lastedNs, doubt: `${lasted}, which is less than its resolution` };
+    return { lastedNs, doubt: `${lasted}, which is less than the signal's resolution` };
   }
   const next = nextFaultEdge(times, edgeNs);
   const isOther = next !== undefined && next.atNs <= before.toNs;
-  return { lastedNs, doubt: isOther ? `${lasted}, and ${next.text} meanwhile` : undefined };
+  return { lastedNs, doubt: isOther ? `${lasted}, but ${next.text} during that time` : undefined };
 }
 
 function conclude(
@@ -118,7 +118,11 @@ function conclude(
   }
   if (margin !== null && margin >= 0) return { ...result, outcome: 'pass', notes: [] };
   if (perhapsNs !== null && perhapsNs <= allowed) {
-    return { ...result, outcome: 'inconclusive', notes: ['it may have held while it was unknown'] };
+    return {
+      ...result,
+      outcome: 'inconclusive',
+      notes: ['the condition may have been true while there was no data'],
+    };
   }
   if (leftover?.doubt !== undefined) {
     return { ...result, outcome: 'inconclusive', notes: [leftover.doubt] };
@@ -131,17 +135,17 @@ function saidText(
   observed: number | null,
   leftover: Leftover | undefined,
 ): string {
-  const hold = holdNs > 0 ? ` for ${textOfNs(holdNs)}` : '';
+  const never = holdNs > 0 ? `never stayed true for ${textOfNs(holdNs)}` : 'never became true';
   if (leftover !== undefined) {
-    const first = `${text} held for ${textOfNs(leftover.lastedNs)} more, then not, and`;
+    const first = `${text} was still true for the first ${textOfNs(leftover.lastedNs)}, then false, and`;
     return observed === null
-      ? `${first} not again${hold}`
-      : `${first} again after ${textOfNs(observed)}`;
+      ? `${first} ${never} again`
+      : `${first} true again after ${textOfNs(observed)}`;
   }
-  if (observed === null) return `${text} did not hold${hold}`;
+  if (observed === null) return `${text} ${never}`;
   return observed === 0
-    ? `${text} held from the start`
-    : `${text} held after ${textOfNs(observed)}`;
+    ? `${text} was true from the start`
+    : `${text} became true after ${textOfNs(observed)}`;
 }
 
 /** The start of the first stretch after a moment that is long enough. */

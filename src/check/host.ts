@@ -39,7 +39,7 @@ export function judgeHost(source: HostSource): HostAxis {
       lateMaxMs = Math.max(lateMaxMs, event.maxMs);
     } else if (event.type === 'clock-set' && run.kernel === 'host') {
       const by = textOfNs(Math.abs(event.byMs) * 1e6);
-      const text = `the machine's clock was set by ${by}, and frames have the wrong times`;
+      const text = `the system clock jumped by ${by}, so packet timestamps are wrong`;
       late.push({ ms: Math.abs(event.byMs), text });
     } else if (event.type === 'out-of-memory') {
       byLab = event.guestMemoryMb !== null;
@@ -49,7 +49,7 @@ export function judgeHost(source: HostSource): HostAxis {
     }
   }
   if (run.clock === 'real') {
-    const sends = `${countText(lateCount, 'send')} came late, by up to ${textOfNs(lateMaxMs * 1e6)}`;
+    const sends = `${countText(lateCount, 'probe packet was', 'probe packets were')} sent late, by up to ${textOfNs(lateMaxMs * 1e6)}`;
     const edge = latestEdge(run, events);
     const all = [...late, { ms: lateMaxMs, text: sends }, ...(edge === undefined ? [] : [edge])];
     const problem = latenessProblem(all, checks);
@@ -68,8 +68,8 @@ function stallText(
   { wallMs, culprit, busiest = [] }: Extract<HostEvent, { type: 'stall' }>,
 ): string {
   const links = busiest.flatMap((wire) => plan.topology.links[wire - 1]?.id ?? []);
-  const frames = links.length === 0 ? '' : `frames went round on ${listText(links)}; `;
-  return `lab time stood still for ${textOfNs(wallMs * 1e6)}: ${frames}${culprit}`;
+  const frames = links.length === 0 ? '' : `frames were looping on ${listText(links)}; `;
+  return `lab time stalled for ${textOfNs(wallMs * 1e6)}: ${frames}${culprit}`;
 }
 
 function standstill(
@@ -77,8 +77,9 @@ function standstill(
   { run, events }: HostSource,
 ): Lateness {
   const storm = ownStorm(run, events, t);
-  const why = storm === undefined ? 'stopped, or without time on this machine' : `behind ${storm}`;
-  const text = `the engine stood still for ${textOfNs(ms * 1e6)} until ${textOfNs(t)} (${why})`;
+  const why =
+    storm === undefined ? 'it was suspended or got no CPU time' : `overloaded by ${storm}`;
+  const text = `the engine stalled for ${textOfNs(ms * 1e6)}, until ${textOfNs(t)} (${why})`;
   return { ms, text, byLab: storm !== undefined };
 }
 
@@ -95,7 +96,7 @@ function latenessProblem(
     (check) => check.outcome !== 'inconclusive' && distanceNs(check) < worst.ms * 1e6,
   );
   if (turned === undefined) return undefined;
-  return { ...worst, text: `${worst.text}: more than the margin of '${turned.name}'` };
+  return { ...worst, text: `${worst.text}, which exceeds the margin of "${turned.name}"` };
 }
 
 /** From the limit; of a check that allows nothing all that broke it is beyond. */
@@ -135,6 +136,6 @@ export function judgeClean(
   if (digests.before === digests.after) return { outcome: 'clean', left: [] };
   return {
     outcome: 'not-clean',
-    left: ['the machine is not as it was found (fingerprint differs)'],
+    left: ['a change to the host (its fingerprint differs from before the run)'],
   };
 }

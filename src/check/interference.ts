@@ -15,10 +15,10 @@ export function interferences(run: RunFile, events: readonly RunEvent[]): readon
       return [`guard '${event.guard}' ${what} at ${textOfNs(event.t)}: ${event.text}`];
     }
     if (event.type === 'act' && event.rc !== event.expected) {
-      const wrong = `exit code ${String(event.rc)} where ${String(event.expected)} was expected`;
+      const wrong = `exit code ${String(event.rc)} (expected ${String(event.expected)})`;
       const said = event.output.trim().split('\n').at(-1) ?? '';
-      const last = said === '' ? '' : ` (${said})`;
-      return [`act '${event.step}' as ${event.node}: ${event.problem ?? wrong}${last}`];
+      const last = said === '' ? '' : `: ${said}`;
+      return [`action '${event.step}' on ${event.node}: ${event.problem ?? wrong}${last}`];
     }
     return [];
   });

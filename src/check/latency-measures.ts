@@ -53,7 +53,8 @@ export function latencyFigure(
   const { counts, lost, cutSlotNs } = samplesIn(signal.seconds, window);
   const valueOf = (delayNs: number): number => {
     const value = evaluate(planned.expression, () => delayNs);
-    if (typeof value !== 'number') throw new Error(`it has no value for ${textOfNs(delayNs)}`);
+    if (typeof value !== 'number')
+      throw new Error(`the expression has no value for a latency of ${textOfNs(delayNs)}`);
     return value;
   };
   const sorted = [...counts]
@@ -71,10 +72,10 @@ export function latencyFigure(
   const error = Math.abs(valueOf(picked.delayNs + delayErrorNs(picked.delayNs)) - picked.value);
   const notes: string[] = [];
   if (lost > 0) {
-    notes.push(`${signal.path} leaves out ${lost} of ${n + lost} samples that failed or timed out`);
+    notes.push(`${signal.path} excludes ${lost} of ${n + lost} samples that failed or timed out`);
   }
   if (cutSlotNs > 0) {
-    notes.push(`${signal.path} leaves out up to ${textOfNs(cutSlotNs)} at each end of the window`);
+    notes.push(`${signal.path} excludes up to ${textOfNs(cutSlotNs)} at each end of the window`);
   }
   const status = isObserved(signal.path, window, context) ? 'exact' : 'partial';
   const answered = n / (n + lost);
@@ -140,9 +141,10 @@ function whyPerSecond(
   { path, seconds, isMax }: LatencySignal,
 ): string | undefined {
   if (new Set(signalsOf(expression)).size > 1) return 'the expression combines several signals';
-  if (seconds.some(({ delays }) => delays === undefined)) return 'this run did not record them';
+  if (seconds.some(({ delays }) => delays === undefined))
+    return 'this run did not record individual latencies';
   if (isMax && (form !== 'max' || expression.type !== 'signal')) {
-    return `use ${path.replace(/-max$/, '')} for those`;
+    return `use ${path.replace(/-max$/, '')} for individual latencies`;
   }
   return undefined;
 }

@@ -10,7 +10,7 @@ export function manualChange(run: RunFile, host: readonly HostEvent[]): string |
   const touched = host.flatMap((event) => (event.type === 'touched' ? [event.node] : []));
   if (touched.length > 0) {
     const nodes = [...new Set(touched)].filter((node) => node !== '');
-    return `the run was touched: a shell or command ran in ${nodes.length === 0 ? 'the lab' : listText(nodes)}`;
+    return `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : listText(nodes)}`;
   }
   if (!host.some(({ type }) => type === 'paused')) return undefined;
   const effect = effectOfPause(run);
@@ -36,7 +36,7 @@ export function withManualChanges(
   return checks.map((check) => {
     const isMoved = moved.has(check.name) && check.outcome !== 'inconclusive';
     if (!isMoved && !(affectsAll && check.outcome === 'pass')) return check;
-    const note = isMoved ? 'the pause changed the period that this check looks at' : change;
+    const note = isMoved ? "the pause changed this check's window" : change;
     return { ...check, outcome: 'inconclusive', margin: null, notes: [note] };
   });
 }
@@ -49,7 +49,7 @@ export function withoutMovedMeasures(
 ): readonly MeasureResult[] {
   const pause = host.some(({ type }) => type === 'paused') ? earlyPause(run) : undefined;
   const moved = new Set(pause === undefined ? [] : movedMeasures(pause));
-  const notes = ['the pause changed the period of this measure'];
+  const notes = ["the pause changed this measure's window"];
   return measures.map((measure) =>
     moved.has(measure.name) ? { ...measure, value: null, status: 'unknown', notes } : measure,
   );
@@ -78,13 +78,13 @@ function effectOfPause(run: RunFile): string | undefined {
       : 'which changed the timing after the first step had started';
   }
   const check = plan.checks.find((each) => !keepsMeaning(each, pause));
-  if (check !== undefined) return `which changed the period that "${check.name}" looks at`;
+  if (check !== undefined) return `which changed the window of the check "${check.name}"`;
   const [measure] = movedMeasures(pause);
-  if (measure !== undefined) return `which changed the period of the measure "${measure}"`;
+  if (measure !== undefined) return `which changed the window of the measure "${measure}"`;
   const exit = (plan.allowedExits ?? []).find(
     ({ during }) => during !== undefined && !keepsWindow(during, pause),
   );
-  return exit && `which changed the period in which ${exit.program} may exit`;
+  return exit && `which changed the window in which ${exit.program} may exit`;
 }
 
 /** A pause before the first step. */

@@ -31,7 +31,7 @@ import { textOfNs, listText } from './words.ts';
 type Figure = Pick<MeasureResult, 'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'> &
   Partial<Pick<MeasureResult, 'unknownNs' | 'status' | 'answered'>>;
 
-export const WARP_NOTE = 'warp clock: computing and disk take no time here, so this omits them';
+export const WARP_NOTE = 'warp clock: this value excludes CPU and disk time';
 
 /** A figure needs no verdict; it says how exactly it is known, from how much, and what is missing. */
 export function measure(
@@ -64,7 +64,11 @@ export function measure(
     };
   } catch (error) {
     const message = messageOf(error);
-    return { ...base, unknownNs: 0, ...noFigure(`the measure itself broke: ${message}`, null) };
+    return {
+      ...base,
+      unknownNs: 0,
+      ...noFigure(`internal error in this measure: ${message}`, null),
+    };
   }
 }
 
@@ -80,7 +84,7 @@ function figureOf(planned: PlannedMeasure, context: CheckContext, clock: ClockNa
   if (never !== undefined) return noFigure(never, span);
   const stretches = stretchesOf(planned.expression, context.histories, { ...span, endNs });
   const notes: string[] = [];
-  if (window.toNs > endNs) notes.push('the run was over before the end of the window');
+  if (window.toNs > endNs) notes.push('the run ended before the end of the window');
   if (latency !== undefined) {
     const unit = shownUnit(planned.expression, context.histories);
     const warp = latency.value === null ? [] : warpNotes(unit, clock);
@@ -90,7 +94,7 @@ function figureOf(planned: PlannedMeasure, context: CheckContext, clock: ClockNa
   const unknownNs = totalNs(spansWhere(stretches, (value) => value === null));
   const resolutionNs = resolutionOf(planned.expression, context.histories);
   if (unknownNs > resolutionNs) {
-    notes.push(`not known for ${textOfNs(unknownNs)} of the window, which is left out`);
+    notes.push(`no data for ${textOfNs(unknownNs)} of the window; the value excludes that time`);
   }
   const inDoubtNs = window.toNs - span.toNs + (unknownNs > resolutionNs ? unknownNs : 0);
   const status = inDoubtNs > 0 ? 'partial' : 'exact';
@@ -148,7 +152,8 @@ function rangeFigure(
   const numbers = stretches.flatMap(({ value, fromNs, toNs }) =>
     typeof value === 'number' ? [{ value, weightNs: toNs - fromNs }] : [],
   );
-  if (numbers.length === 0) return noFigure('it had no numeric value in this window', null);
+  if (numbers.length === 0)
+    return noFigure('the expression had no numeric value in this window', null);
   const value = pick(planned.form, numbers);
   return {
     value: value * unit.factor,
@@ -182,7 +187,7 @@ function pick(form: PlannedMeasure['form'], numbers: readonly Weighted[]): numbe
     case 'longest':
     case 'value':
     case 'convergence':
-      throw new Error(`'${form}' is not a figure of a range`);
+      throw new Error(`'${form}' is not a statistic over a window`);
     default:
       return form satisfies never;
   }
@@ -204,13 +209,13 @@ function valueFigure(planned: PlannedMeasure, context: CheckContext, clock: Cloc
   if (!edge.found) return noFigure(edge.why, null);
   const atNs = edge.atNs;
   const window = { fromNs: atNs, toNs: atNs };
-  if (atNs > context.times.endNs) return noFigure('the run was over before this moment', null);
+  if (atNs > context.times.endNs) return noFigure('the run ended before this time', null);
   const value = expressionAt(planned.expression, context.histories, atNs);
   if (value === null) {
     const missing = signalsOf(planned.expression).filter(
       (path) => valueAt(context.histories.get(path), atNs) === null,
     );
-    return noFigure(`${listText(missing)} not known at this moment`, window);
+    return noFigure(`${listText(missing)} had no value at this time`, window);
   }
   const unit = shownUnit(planned.expression, context.histories);
   return {
@@ -245,13 +250,13 @@ function convergenceFigure(
     )
     .at(isStart ? 0 : -1);
   if (event === undefined || edge.atNs === Infinity)
-    return noFigure(`nothing was done at ${window.text}`, null);
+    return noFigure(`no fault or action started or ended at ${window.text}`, null);
   const span = { fromNs: event.fromNs, toNs: event.toNs };
   const converge = context.histories.has(`${id}.way`) ? flowConvergence : tableConvergence;
   const { outcome, fullNs, resolutionNs } = converge(id, event, context);
   if (fullNs === null) {
-    const watched = `the ${textOfNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end`;
-    if (outcome === 'unknown') return noFigure(`${id} was not known for all of ${watched}`, span);
+    const watched = `the ${textOfNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end of the run`;
+    if (outcome === 'unknown') return noFigure(`${id} has incomplete data for ${watched}`, span);
     const status = STATUS_BY_OUTCOME[outcome] ?? 'unknown';
     return { ...noFigure(whyNotConverged(id, outcome, watched), span), status };
   }
@@ -283,7 +288,7 @@ function neverKnown(
     (path) => !everKnown(context.histories.get(path), span.fromNs, span.toNs),
   );
   if (never.length === 0) return undefined;
-  return `${unknownText(never, context.histories, span.toNs)} never known in this window`;
+  return `${unknownText(never, context.histories, span.toNs)} had no value in this window`;
 }
 
 function noFigure(why: string, window: Span | null): Figure {

@@ -22,7 +22,7 @@ export function judgeNotBack(events: readonly RunEvent[], times: RunTimes): Chec
     name: 'runs again',
     form: 'settled',
     outcome: 'fail',
-    expected: 'at the end: what faults have ended runs again',
+    expected: 'at the end: everything that a fault stopped is running again',
     observed: said.flatMap(({ what }) => what).join('; '),
     margin: null,
     notes: [],

@@ -28,6 +28,6 @@ export function ownStorm(
     if (event.type === 'frames-left-out' && event.t >= atNs - BEFORE_NS) flooded = event.link;
   }
   const [step] = inForce;
-  if (step !== undefined) return `the storm of '${step}'`;
-  return flooded === undefined ? undefined : `a storm of control frames on ${flooded}`;
+  if (step !== undefined) return `the storm from step '${step}'`;
+  return flooded === undefined ? undefined : `a storm of control packets on ${flooded}`;
 }

@@ -138,9 +138,9 @@ function wrongMember(file: string, { line, raw, record, wrong }: WrongMember): C
     problems: [
       {
         position: { file, line, column: Math.max(0, raw.indexOf(`"${key}":`)) + 1 },
-        message: `${String(record['type'])} has ${given === undefined ? `no ${key}` : `${key} ${String(shown)}`}`,
+        message: `the ${String(record['type'])} event has ${given === undefined ? `no '${key}'` : `an invalid '${key}': ${String(shown)}`}`,
         expected,
-        hint: 'was it changed by hand? Run the scenario again',
+        hint: 'the file may have been edited; run the scenario again',
       },
     ],
   });
@@ -153,7 +153,7 @@ function brokenLine(file: string, line: number): ChaosError {
         position: { file, line, column: 1 },
         message: 'this line is not an event',
         expected: 'one JSON object with a time and a type on each line',
-        hint: 'run the scenario again: a log with a hole in it cannot be judged',
+        hint: 'run the scenario again: an incomplete log cannot be evaluated',
       },
     ],
   });

@@ -12,7 +12,7 @@ type Shapes<E extends { readonly type: string }> = {
   readonly [T in E['type']]: Fields<Extract<E, { type: T }>>;
 };
 
-const text: Shape = { is: (value) => typeof value === 'string', expected: 'a text' };
+const text: Shape = { is: (value) => typeof value === 'string', expected: 'a string' };
 const number: Shape = {
   // JSON has null for infinity
   is: (given) => typeof given === 'number' || given === null,
@@ -22,7 +22,7 @@ const flag: Shape = { is: (value) => typeof value === 'boolean', expected: 'true
 /** of a signal */
 const value: Shape = {
   is: (given) => given === null || typeof given !== 'object',
-  expected: 'a number, a text, true, false or null',
+  expected: 'a number, a string, true, false or null',
 };
 
 function optional({ is, expected }: Shape): Shape {
@@ -41,14 +41,14 @@ function oneOf<T extends string>(...names: readonly T[]): Shape {
 function listOf({ is, expected }: Shape): Shape {
   return {
     is: (given) => Array.isArray(given) && given.every(is),
-    expected: `a list, each of it ${expected}`,
+    expected: `a list in which each item is ${expected}`,
   };
 }
 
 function mapOf({ is, expected }: Shape): Shape {
   return {
     is: (given) => isMap(given) && Object.values(given).every(is),
-    expected: `a map, each value ${expected}`,
+    expected: `a map in which each value is ${expected}`,
   };
 }
 

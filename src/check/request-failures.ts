@@ -104,5 +104,5 @@ function probesOf(expression: Expression): readonly string[] {
 }
 
 function noteOf(failure: RequestFailed): string {
-  return `a request of ${failure.probe} ${failureText(failure)}`;
+  return `a request of probe ${failure.probe} ${failureText(failure)}`;
 }

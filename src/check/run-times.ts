@@ -35,7 +35,7 @@ export interface RunTimes {
 
 const TRUNCATED: EndWithoutWord = {
   reason: 'truncated',
-  message: 'the log ends in the middle: the run was killed',
+  message: 'the log is truncated: the run was killed',
 };
 
 /** Reads the frame of a run from its events. With `--no-faults` steps have no edges: their windows are the plan's. */
@@ -124,7 +124,7 @@ function skippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, string> 
 /** Without faults nothing is triggered: nobody knows when those steps would have been. */
 function liveSteps(run: RunFile): ReadonlyMap<string, string> {
   const live = run.plan.steps.filter(({ starts }) => starts !== undefined);
-  return new Map(live.map(({ id }) => [id, 'only faults could have triggered it'] as const));
+  return new Map(live.map(({ id }) => [id, 'triggers do not fire with --no-faults'] as const));
 }
 
 function plannedSteps(run: RunFile, endNs: number, ready: boolean): ReadonlyMap<string, StepTimes> {
@@ -152,8 +152,8 @@ export function nextFaultEdge(
     active.length === 0
       ? []
       : [
-          { atNs: startNs, text: `'${id}' began` },
-          { atNs: endNs ?? Infinity, text: `'${id}' ended` },
+          { atNs: startNs, text: `step '${id}' started` },
+          { atNs: endNs ?? Infinity, text: `step '${id}' ended` },
         ],
   );
   return edges

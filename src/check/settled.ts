@@ -34,7 +34,7 @@ export function judgeSettled(
       observed: 'not known',
       notes: [
         times.ready
-          ? `${times.hasEnd ? `the run ended (${times.reason})` : 'the log ends'} before it was judged`
+          ? `${times.hasEnd ? `the run ended (${times.reason})` : 'the log ends'} before this check was evaluated`
           : 'the lab never became ready',
       ],
       window: null,
@@ -46,7 +46,7 @@ export function judgeSettled(
     const afterNs = judged.t - lastFaultEndNs(times);
     const neededNs = Math.max(...settled.map((one) => leftoverNsOf(one.expression, context)));
     const isLeftover = afterNs < neededNs;
-    const note = `it was looked at ${textOfNs(afterNs)} after the last fault, and its signals tell of the ${textOfNs(neededNs)} before: a longer recovery is needed`;
+    const note = `evaluated only ${textOfNs(afterNs)} after the last fault, but its signals lag by up to ${textOfNs(neededNs)}: make 'recovery' longer`;
     return {
       ...base,
       outcome: isLeftover ? 'inconclusive' : 'pass',
@@ -61,7 +61,7 @@ export function judgeSettled(
   const fromNs = times.recoveryFromNs ?? judged.t;
   const limit =
     recovery.type === 'until' && times.recoveredSinceNs === null
-      ? [`it did not recover within ${textOfNs(recovery.atMostNs)}`]
+      ? [`the lab did not recover within ${textOfNs(recovery.atMostNs)}`]
       : [];
   return {
     ...base,
@@ -79,7 +79,7 @@ function lastFaultEndNs({ steps }: RunTimes): number {
 }
 
 function heldText({ recoveredSinceNs, recoveryFromNs }: RunTimes): string {
-  if (recoveredSinceNs === null || recoveryFromNs === null) return 'all of it holds';
+  if (recoveredSinceNs === null || recoveryFromNs === null) return 'all conditions are true';
   const afterNs = Math.max(0, recoveredSinceNs - recoveryFromNs);
-  return `all of it holds, since ${textOfNs(afterNs)} after the last step`;
+  return `steady state restored ${textOfNs(afterNs)} after the last step`;
 }

@@ -15,13 +15,13 @@ export function judgeThat(check: ThatAt, context: CheckContext): Finding {
   if (!edge.found) return cannotSay(edge.why);
   const { histories, times } = context;
   const atNs = edge.atNs;
-  if (atNs > times.endNs) return cannotSay('the run was over before this moment');
+  if (atNs > times.endNs) return cannotSay('the run ended before this time');
   const value = expressionAt(check.expression, histories, atNs);
   const read = signalsOf(check.expression);
   const window = { fromNs: atNs, toNs: atNs };
   if (value === null) {
     const missing = read.filter((path) => valueAt(histories.get(path), atNs) === null);
-    return cannotSay(`${listText(missing)} not known at this moment`, window);
+    return cannotSay(`${listText(missing)} had no value at this time`, window);
   }
   const resolutionNs = resolutionOf(check.expression, histories);
   const leftoverNs = leftoverNsOf(check.expression, context);
@@ -38,7 +38,9 @@ export function judgeThat(check: ThatAt, context: CheckContext): Finding {
     margin: null,
     notes: steady
       ? []
-      : [`it changed within ${textOfNs(leftoverNs)} of this moment, the resolution`],
+      : [
+          `the condition changed too close to this time, within the signal's resolution (${textOfNs(leftoverNs)})`,
+        ],
     window,
     violations: steady && value !== true ? [window] : [],
     unknownNs: 0,

@@ -20,8 +20,8 @@ interface Question {
 const HOST_FILE = {
   missing: 'host.ndjson is missing',
   empty: 'host.ndjson is empty',
-  cut: 'host.ndjson ends in the middle',
-  changed: 'host.ndjson is not as it was written',
+  cut: 'host.ndjson is truncated',
+  changed: 'host.ndjson was modified after the run',
 } as const;
 
 function hostFile({ state: { hostFile: state } }: Logs): string | undefined {
@@ -35,7 +35,7 @@ function hostFile({ state: { hostFile: state } }: Logs): string | undefined {
 const QUESTIONS: readonly Question[] = [
   {
     axis: 'log',
-    text: 'whether all that happened is in the log',
+    text: 'whether the event log is complete',
     missing({ run, events, host, state }) {
       const count = (type: RunEvent['type']): number =>
         events.filter((event) => event.type === type).length;
@@ -43,7 +43,7 @@ const QUESTIONS: readonly Question[] = [
       if (count('run-ended') === 0) return undefined;
       if (state.damage !== undefined) return state.damage;
       if (count('run-started') > 1 || count('run-ended') > 1) {
-        return 'events.ndjson is not as the engine wrote it';
+        return 'events.ndjson was modified after the run';
       }
       if (!promises(run, 'seal') || state.digest === null || state.hostFile !== 'whole') {
         return undefined;
@@ -51,30 +51,32 @@ const QUESTIONS: readonly Question[] = [
       const ended = host.find((event) => event.type === 'ended');
       if (ended?.events === state.digest) return undefined;
       return typeof ended?.events === 'string'
-        ? 'events.ndjson is not as the engine wrote it'
-        : 'the engine ended before it could say so';
+        ? 'events.ndjson was modified after the run'
+        : 'the engine exited before it recorded the checksum';
     },
   },
   {
     axis: 'host',
-    text: 'whether the machine was fast enough',
+    text: 'whether the host was fast enough',
     missing(logs) {
       const { run, host } = logs;
       const file = hostFile(logs);
       if (file !== undefined) return file;
       const isMeasured = run.clock === 'warp' || host.some(({ type }) => type === 'late');
-      return isMeasured || !promises(run, 'pace') ? undefined : 'the engine did not say';
+      return isMeasured || !promises(run, 'pace')
+        ? undefined
+        : 'the engine recorded no timing data';
     },
   },
   {
     axis: 'clean',
-    text: 'whether it was left as found',
+    text: 'whether cleanup succeeded',
     missing(logs) {
       const when = new Set(
         logs.host.flatMap((event) => (event.type === 'fingerprint' ? [event.when] : [])),
       );
       if (when.has('before') && when.has('after')) return hostFile(logs);
-      return hostFile(logs) ?? 'nobody looked';
+      return hostFile(logs) ?? 'the state of the host was not recorded';
     },
   },
 ];
@@ -82,7 +84,7 @@ const QUESTIONS: readonly Question[] = [
 /** The questions of these logs that have no answer. */
 export interface Unknown {
   readonly axes: ReadonlySet<Question['axis']>;
-  /** 'whether the machine was fast enough, and whether it was left as found (host.ndjson is missing)'; '': none */
+  /** 'whether the host was fast enough or whether cleanup succeeded (host.ndjson is missing)'; '': none */
   readonly text: string;
 }
 
@@ -95,6 +97,6 @@ export function unknownOf(logs: Logs): Unknown {
     axes.add(axis);
     byWhy.set(why, [...(byWhy.get(why) ?? []), text]);
   }
-  const parts = [...byWhy].map(([why, texts]) => `${texts.join(', and ')} (${why})`);
+  const parts = [...byWhy].map(([why, texts]) => `${texts.join(' or ')} (${why})`);
   return { axes, text: parts.join('; ') };
 }

@@ -25,26 +25,25 @@ export function unrecordedOf(
     // a run that ended early may have ended in the middle of it
     if (played === undefined || (played.endNs === null && times.reason !== 'completed')) return [];
     return missingOf(step, left.get(step.id) ?? nothing()).map((what) => {
-      return `it is not known ${what} of '${step.id}' (the log does not say)`;
+      return `the log does not record ${what} of step '${step.id}'`;
     });
   });
 }
 
 function missingOf(step: PlannedStep, left: Left): readonly string[] {
   const missing: string[] = [];
-  if (!left.edges.has('start') || !left.edges.has('end')) missing.push('when the window was');
-  if (step.act !== undefined) return left.hasActed ? missing : [...missing, 'what came'];
+  if (!left.edges.has('start') || !left.edges.has('end')) missing.push('the start or end');
+  if (step.act !== undefined) return left.hasActed ? missing : [...missing, 'the result'];
   // `chaos why` has left it out
   if (step.faults.length === 0) return missing;
-  if (!left.edges.has('on') || !left.edges.has('off'))
-    missing.push('when the faults were in force');
+  if (!left.edges.has('on') || !left.edges.has('off')) missing.push('the active period');
   for (const [index, { target, live }] of step.faults.entries()) {
-    if (live !== undefined && !left.targets.has(index)) missing.push('what the target was');
+    if (live !== undefined && !left.targets.has(index)) missing.push('the target');
     const isInNodes = target.endpoints.length > 0 || target.nodes !== undefined;
     if (isInNodes) {
-      if (!left.acts.has(index)) missing.push('what came in the nodes');
+      if (!left.acts.has(index)) missing.push('the effect on the nodes');
     } else if (target.directions.length > 0 && !left.doses.has(index)) {
-      missing.push('what came on the wires');
+      missing.push('the effect on the links');
     }
   }
   return [...new Set(missing)];

@@ -1,5 +1,6 @@
 import type { RunEvent } from '../record/events.ts';
 import { failedCommands } from './failed-lab.ts';
+import { failureSentence } from './failure-sentence.ts';
 import { conditionText } from './conditions-text.ts';
 import type {
   CheckResult,
@@ -21,7 +22,7 @@ export function judgeVerdict(
   times: RunTimes,
 ): VerdictAxis {
   const [missing] = failedCommands(events);
-  const otherLab = missing === undefined ? '' : `the lab is not what its file says: ${missing}`;
+  const otherLab = missing === undefined ? '' : `the lab does not match its file: ${missing}`;
   if (!times.ready) {
     const reason = [neverReady(events, times), otherLab].filter((text) => text !== '').join('; ');
     return { outcome: 'inconclusive', reason };
@@ -32,11 +33,8 @@ export function judgeVerdict(
   const first = failed[0];
   if (first !== undefined) {
     const more = failed.length - 1;
-    const rest = more === 0 ? '' : ` (and ${countText(more, 'more check')} failed)`;
-    return {
-      outcome: 'fail',
-      reason: `${first.name}: ${first.observed}${allowedText(first)}${rest}`,
-    };
+    const rest = more === 0 ? '' : `. ${countText(more, 'more check')} failed`;
+    return { outcome: 'fail', reason: `${failureSentence(first)}${rest}` };
   }
   if (times.reason !== 'completed') {
     return { outcome: 'inconclusive', reason: notCompleted(times) };
@@ -44,7 +42,7 @@ export function judgeVerdict(
   const unsure = checks.find((check) => check.outcome === 'inconclusive');
   if (unsure !== undefined) {
     const why = unsure.notes[0] ?? unsure.observed;
-    return { outcome: 'inconclusive', reason: `${unsure.name}: ${why}` };
+    return { outcome: 'inconclusive', reason: `could not evaluate "${unsure.name}": ${why}` };
   }
   const skipped = events.find((event) => {
     return event.type === 'skipped' && event.guard === undefined;
@@ -54,29 +52,6 @@ export function judgeVerdict(
     return { outcome: 'inconclusive', reason: `step '${skipped.step}' was not injected: ${why}` };
   }
   return { outcome: 'pass', reason: passReason(checks) };
-}
-
-/** What the scenario allowed of what was overspent: ', where at most 5 episodes were allowed' */
-function allowedText({ budget }: CheckResult): string {
-  const over = budget.find(
-    ({ observed, allowed }) => allowed > 0 && (observed === null || observed > allowed),
-  );
-  if (over === undefined) return '';
-  if (over.unit === 'episodes') {
-    return `, where at most ${countText(over.allowed, 'episode')} ${over.allowed === 1 ? 'was' : 'were'} allowed`;
-  }
-  const most = textOfNs(over.allowed);
-  switch (over.of) {
-    case 'longest':
-      return `, where at most ${most} at a time were allowed`;
-    case 'within':
-      return `, where ${most} were allowed`;
-    case 'total':
-    case 'episodes':
-      return `, where at most ${most} in all were allowed`;
-    default:
-      return over.of satisfies never;
-  }
 }
 
 interface Axes {
@@ -100,17 +75,20 @@ export function outcomeOf({
   clean,
 }: Axes): Pick<RunResult, 'outcome' | 'reason'> {
   if (clean.outcome === 'not-clean') {
-    return { outcome: 'not-clean', reason: `left behind: ${listText(clean.left)}` };
+    return { outcome: 'not-clean', reason: `cleanup failed, left behind: ${listText(clean.left)}` };
   }
   if (host.outcome === 'spoiled') {
-    const who = host.byLab ? 'the lab itself spoiled it' : 'the host spoiled it';
+    const who = host.byLab ? 'the lab overloaded the host' : 'the host was too slow';
     return { outcome: 'inconclusive', reason: `${who}: ${host.problems[0] ?? ''}` };
   }
   if (unknown.axes.has('log')) {
     return { outcome: 'inconclusive', reason: `it is not known ${unknown.text}` };
   }
   if (dose.outcome === 'not-delivered') {
-    return { outcome: 'inconclusive', reason: `not the dose asked for: ${dose.problems[0] ?? ''}` };
+    return {
+      outcome: 'inconclusive',
+      reason: `the fault did not have the configured effect: ${dose.problems[0] ?? ''}`,
+    };
   }
   if (verdict.outcome !== 'pass') {
     return { outcome: verdict.outcome satisfies Outcome, reason: verdict.reason };
@@ -133,10 +111,10 @@ function unfeltText({ idle, faults }: DoseAxis): string {
       doses.every(({ judged }) => judged === 'not-reached' || judged === 'nothing-met-it'),
   );
   return [
-    ...(idle.length === 0 ? [] : [`; no frame met ${named(idle)}`]),
+    ...(idle.length === 0 ? [] : [`; no traffic hit the fault in ${named(idle)}`]),
     ...(spare.length === 0
       ? []
-      : [`; no traffic came to the limit of ${named(spare.map(({ step }) => step))}`]),
+      : [`; traffic stayed below the rate limit in ${named(spare.map(({ step }) => step))}`]),
   ].join('');
 }
 
@@ -148,7 +126,7 @@ function neverReady(events: readonly RunEvent[], times: RunTimes): string {
   const which =
     unmet.length > 0
       ? what.map(conditionText).join('; ')
-      : 'every condition held at the end, but not for long enough';
+      : 'all conditions were true at the end, but not for long enough';
   return `the lab never became ready: ${which}`;
 }
 
@@ -159,11 +137,11 @@ function notCompleted({ reason, message, hasEnd, ready }: RunTimes): string {
     case 'interrupted':
       return `the run was interrupted${detail}`;
     case 'lab-failed':
-      return ready ? `the lab failed${detail}` : `the lab could not be brought up${detail}`;
+      return ready ? `the lab failed${detail}` : `the lab could not be started${detail}`;
     case 'stalled':
-      return `lab time stood still${detail}`;
+      return `lab time stalled${detail}`;
     case 'bug':
-      return `chaos itself broke${detail}`;
+      return `internal error in chaos${detail}`;
     case 'truncated':
     case 'never-ready':
     case 'completed':
@@ -174,11 +152,18 @@ function notCompleted({ reason, message, hasEnd, ready }: RunTimes): string {
 }
 
 function passReason(checks: readonly CheckResult[]): string {
-  if (checks.length === 0) return 'nothing was expected, so nothing was judged';
+  if (checks.length === 0) return 'the scenario has no checks, so nothing was evaluated';
   const known = checks.filter((check) => check.outcome === 'known');
-  const held = checks.length - known.length;
-  const text = held === 1 ? 'the one check held' : `all ${String(held)} checks held`;
-  if (known.length === 0) return text;
-  const names = listText(known.map((check) => check.name));
-  return held === 0 ? `only known failures: ${names}` : `${text}; known to fail: ${names}`;
+  const total = countText(checks.length, 'check');
+  if (known.length === 0) return checks.length === 1 ? `${total} passed` : `all ${total} passed`;
+  const passed = `${String(checks.length - known.length)} of ${total} passed`;
+  return `${passed}, ${countText(known.length, 'expected failure')}${expectedFailureNames(known)}`;
+}
+
+/** The part of a passing result that names its expected failures: `: "a" and "b"`. */
+export function expectedFailureNames(
+  checks: readonly Pick<CheckResult, 'name' | 'outcome'>[],
+): string {
+  const names = checks.filter(({ outcome }) => outcome === 'known').map(({ name }) => `"${name}"`);
+  return names.length === 0 ? '' : `: ${listText(names)}`;
 }

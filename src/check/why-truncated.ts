@@ -18,10 +18,13 @@ export function isFromOutside(signal: string | null): boolean {
 
 /** What was too small, and how it gets larger. */
 export function outOfMemoryText({ guestMemoryMb, killed }: OutOfMemory): string {
-  const ended = killed.length === 0 ? '' : `, and ${listText(killed)} was killed`;
-  if (guestMemoryMb === null) return `out of memory: the machine has no more${ended}`;
+  const ended =
+    killed.length === 0
+      ? ''
+      : `, and ${listText(killed)} ${killed.length === 1 ? 'was' : 'were'} killed`;
+  if (guestMemoryMb === null) return `out of memory: the host has no free memory${ended}`;
   const more = `needs: {memory: ${String(Math.round(guestMemoryMb / 512))}GB}`;
-  return `out of memory: the lab takes more than the ${String(guestMemoryMb)} MB of the embedded kernel${ended} (more by '${more}' in the scenario)`;
+  return `out of memory: the lab needs more than the embedded kernel's ${String(guestMemoryMb)} MB${ended} (add '${more}' to the scenario)`;
 }
 
 /** Of a log without `run-ended`. */
@@ -40,24 +43,25 @@ export function whyTruncated(
   const ended = host.findLast((event) => event.type === 'engine-ended');
   if (ended === undefined) {
     const message = isGoingOn
-      ? 'the run is still going on'
-      : 'the log ends in the middle: the run was killed';
+      ? 'the run is still in progress'
+      : 'the log is truncated: the run was killed';
     return { reason: 'truncated', message };
   }
   if (host.some((event) => event.type === 'stall')) {
-    return { reason: 'stalled', message: 'lab time stood still' };
+    return { reason: 'stalled', message: 'lab time stalled' };
   }
   if (isFromOutside(ended.signal)) {
     return { reason: 'lab-failed', message: `the engine was killed (${ended.signal ?? ''})` };
   }
   const { events } = host.findLast((event) => event.type === 'ended') ?? {};
   if (typeof events === 'string' || (events === undefined && ended.code === 0)) {
-    const message = 'events.ndjson is not whole: the engine has written it to its end';
+    const message =
+      'the log is truncated: the engine finished events.ndjson, but its end is missing';
     return { reason: 'truncated', message };
   }
   const how = ended.signal ?? `exit code ${String(ended.code)}`;
   return {
     reason: 'truncated',
-    message: `the log ends in the middle: the engine broke off (${how})`,
+    message: `the log is truncated: the engine exited unexpectedly (${how})`,
   };
 }

@@ -21,8 +21,8 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
   }
   if (from.atNs >= times.endNs) {
     const early = textOfNs(from.atNs - times.endNs);
-    const gap = from.atNs > times.endNs ? `${early} before` : 'where';
-    return { found: false, why: `the run ended ${gap} the window '${window.text}' began` };
+    const gap = from.atNs > times.endNs ? `${early} before` : 'just as';
+    return { found: false, why: `the run ended ${gap} the window '${window.text}' started` };
   }
   return { found: true, fromNs: from.atNs, toNs: to.atNs };
 }
@@ -37,7 +37,7 @@ export function resolveEdge(edge: WindowEdge, times: RunTimes): ResolvedEdge {
       return found(edge.edge === 'start' ? 0 : times.endNs, edge);
     case 'recovery':
       if (times.recoveryFromNs === null) {
-        return { found: false, why: 'the run ended before recovery began' };
+        return { found: false, why: 'the run ended before the recovery phase started' };
       }
       return found(edge.edge === 'start' ? times.recoveryFromNs : times.endNs, edge);
     case 'baseline':

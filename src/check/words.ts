@@ -38,5 +38,22 @@ export function listText(items: readonly string[]): string {
 
 /** Why a limit that was kept or broken by so little is neither. */
 export function marginInDoubtText(marginNs: number, resolutionNs: number): string {
-  return `the margin of ${textOfNs(marginNs)} is smaller than the resolution of ${textOfNs(resolutionNs)}`;
+  return `too close to the limit: the margin (${textOfNs(marginNs)}) is smaller than the signal's resolution (${textOfNs(resolutionNs)})`;
+}
+
+/**
+ * The phrases that chaos starts its own messages with. Any other text may start with the name of a node, probe, signal or file,
+ * and names are case-sensitive.
+ */
+const OWN_OPENING =
+  /^(?:the |it is |all \d+ checks |could not |did not |recovered after |step '|cleanup failed|out of memory|lab time |internal error)/u;
+
+/** Capitalizes a text only if it starts with one of chaos's own phrases, so that a name never changes. */
+export function capitalized(text: string): string {
+  return text.replace(OWN_OPENING, (opening) => opening.charAt(0).toUpperCase() + opening.slice(1));
+}
+
+/** Turns a message into a sentence with final punctuation. A name at its start keeps its case. */
+export function sentence(text: string): string {
+  return text === '' || /[.?!…]$/u.test(text) ? capitalized(text) : `${capitalized(text)}.`;
 }

@@ -18,23 +18,23 @@ export const STAGE_WORDS: Readonly<Record<ReportPhase['stage'] | 'packet', strin
   computed: 'computed',
   'in-zebra': 'in zebra',
   'in-fib': 'in the forwarding table',
-  packet: 'good packets',
+  packet: 'traffic restored',
 };
 
-/** 'cut begins at 5 s' */
+/** 'cut starts at 5 s' */
 export function eventText({ causes, span }: ReportConvergenceEvent): string {
-  const verbs = { failing: 'begins', healing: 'heals', action: 'is done' };
+  const verbs = { failing: 'starts', healing: 'is cleared', action: 'runs' };
   return `${listText(causes.map(({ step, kind }) => `${step} ${verbs[kind]}`))} at ${msText(span.fromMs)}`;
 }
 
 export function lossText({ loss }: ReportFlow): string {
-  if (loss === null) return 'not known';
+  if (loss === null) return 'unknown';
   if (loss.count <= 1) return loss.count === 0 ? 'none' : msText(loss.totalMs);
-  return `${msText(loss.totalMs)} in ${loss.count} parts, longest ${msText(loss.longestMs)}`;
+  return `${msText(loss.totalMs)} in ${loss.count} outages, longest ${msText(loss.longestMs)}`;
 }
 
 export function harmText({ unreachableMs, loopsMs }: ReportTables): string {
-  if (unreachableMs === null || loopsMs === null) return 'not known';
+  if (unreachableMs === null || loopsMs === null) return 'unknown';
   const parts = [
     ...(unreachableMs > 0 ? [msText(unreachableMs)] : []),
     ...(loopsMs > 0 ? [`loops ${msText(loopsMs)}`] : []),
@@ -57,7 +57,7 @@ export function fullText(
     'no-reroute': 'no reroute',
     'too-early': isLast === true ? 'the run ended too early' : 'the next event came too early',
     unsettled: 'not converged',
-    unknown: 'not known',
+    unknown: 'unknown',
   }[outcome];
 }
 
@@ -113,14 +113,22 @@ export function convergenceNotes({
       const who = nodes.length > 3 ? countText(nodes.length, 'node') : listText(nodes);
       return `${name} ${msText(valueMs)}${nodes.length < all ? ` (${who})` : ''}`;
     });
-    return `Timers of ${protocol}: ${texts.join(', ')}`;
+    return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
   });
-  const rest = `Left out: ${countText(leftOut, 'event')} with less time until the next`;
+  const rest = `Not shown: ${countText(leftOut, 'event')} with the shortest time until the next event`;
   return [...remedies(events), ...lines, ...(leftOut === 0 ? [] : [rest])];
 }
 
+const PROTOCOL_NAMES: Readonly<Partial<Record<string, string>>> = {
+  bfd: 'BFD',
+  bgp: 'BGP',
+  isis: 'IS-IS',
+  ospf: 'OSPF',
+  ospf6: 'OSPFv3',
+};
+
 export const CONVERGENCE_HEAD: readonly string[] = [
-  ...['event', 'of', 'loss of connectivity'],
+  ...['event', 'measured by', 'loss of connectivity'],
   ...['first route', 'full convergence', 'phases'],
 ];
 

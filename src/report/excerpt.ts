@@ -1,7 +1,7 @@
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { RunTimes } from '../check/run-times.ts';
 import type { Span } from '../check/truth.ts';
-import { textOfNs } from '../check/words.ts';
+import { countText, textOfNs } from '../check/words.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../record/events.ts';
 import { stepEdgeText } from './step-edge-text.ts';
@@ -68,7 +68,7 @@ export function excerptAround(source: ExcerptSource): string[] {
   return [...faultsBefore(source), ...out];
 }
 
-/** 'cut: black-hole to-r2, in force since 5 s (3.6 s before)'; where none was in force, the last one that was */
+/** 'cut: black-hole to-r2, active since 5 s (3.6 s earlier)'; where none was in force, the last one that was */
 function faultsBefore({
   violation: { fromNs: at },
   plan,
@@ -83,14 +83,16 @@ function faultsBefore({
   const last = inForce.length > 0 ? [] : before.filter(({ toNs }) => toNs === lastEnd);
   const lines = [
     ...inForce.map(({ step, fromNs }) => {
-      return `${faultName(step)}, in force since ${textOfNs(fromNs)} (${textOfNs(at - fromNs)} before)`;
+      return `${faultName(step)}, active since ${textOfNs(fromNs)} (${textOfNs(at - fromNs)} earlier)`;
     }),
     ...last.map(({ step, fromNs, toNs }) => {
-      return `${faultName(step)}, in force from ${textOfNs(fromNs)} to ${textOfNs(toNs)} (${textOfNs(at - toNs)} before)`;
+      return `${faultName(step)}, active from ${textOfNs(fromNs)} to ${textOfNs(toNs)} (cleared ${textOfNs(at - toNs)} earlier)`;
     }),
   ];
   const more = lines.length - MOST_FAULTS;
-  return more <= 0 ? lines : [...lines.slice(0, MOST_FAULTS), `and ${String(more)} more faults`];
+  return more <= 0
+    ? lines
+    : [...lines.slice(0, MOST_FAULTS), `and ${countText(more, 'more fault')}`];
 }
 
 /** The description of a fault without what it does in detail: 'cut: black-hole to-r2' */
@@ -134,7 +136,7 @@ function describe(event: RunEvent): string | undefined {
     case 'service-exited':
       return `exit   ${event.service} on ${event.node} (${event.signal ?? String(event.code)})`;
     case 'gap':
-      return `gap    ${String(event.lost)} records of ${event.source} lost`;
+      return `gap    ${countText(event.lost, 'record')} from ${event.source} lost`;
     case 'phase':
       return `phase  ${event.phase}`;
     default:
@@ -155,7 +157,7 @@ function frameLines(
   const last = new Map<string, Line & { times: number }>();
   for (const story of frames.filter(inside)) {
     const fate = frameFate(story);
-    const text = `frame  ${frameText(story, plan.topology)}`;
+    const text = `packet ${frameText(story, plan.topology)}`;
     const key = `${text} ${fate.split(' ')[0] ?? ''}`;
     const before = last.get(key);
     if (before !== undefined && story.t - before.t < REPEATED_NS) {

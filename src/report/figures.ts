@@ -1,4 +1,4 @@
-import { textOfNs, trimmed } from '../check/words.ts';
+import { countText, textOfNs, trimmed } from '../check/words.ts';
 import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report.ts';
 
 /** Figures of a report as text, the same in every format. */
@@ -37,15 +37,26 @@ export function whenText(violations: readonly ReportSpan[], most = 3): string {
   return shown.join(', ') + (more > 0 ? `, and ${String(more)} more` : '');
 }
 
-/** 'longest 4.1 s of 4 s, total 31 s of 20 s, 6 of 5 episodes' */
+/** 'longest 4.1 s (limit 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)' */
 export function budgetText(budget: ReportCheck['budget']): string {
   return budget
-    .map(({ of, unit, observed, allowed }) => {
-      if (unit === 'episodes') return `${String(observed ?? 0)} of ${String(allowed)} episodes`;
-      const seen = observed === null ? 'never' : msText(observed);
-      return `${of} ${seen} of ${msText(allowed)}`;
-    })
+    .map(
+      (use) => `${use.of === 'longest' || use.of === 'total' ? `${use.of} ` : ''}${limitText(use)}`,
+    )
     .join(', ');
+}
+
+/**
+ * An observed value with its limit: '35 s (limit 5 s)', '6 episodes (limit 5)'.
+ * @param missing shown when the awaited state was not observed, for example 'pending' while the run is in progress
+ */
+export function limitText(
+  { unit, observed, allowed }: ReportCheck['budget'][number],
+  missing = 'not reached',
+): string {
+  if (unit === 'episodes')
+    return `${countText(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
+  return `${observed === null ? missing : msText(observed)} (limit ${msText(allowed)})`;
 }
 
 /** '31.25 s', '6', 'true', '-' */
@@ -63,9 +74,9 @@ export function resolutionText({ resolution, unit }: ReportMeasure): string {
   return unit === 's' ? `± ${textOfNs(resolution * 1e9)}` : `± ${trimmed(resolution, 3)} ${unit}`;
 }
 
-/** 'host kernel, real clock', 'embedded kernel, warp clock' */
+/** 'host kernel, real time', 'embedded kernel, warp clock' */
 export function kernelText({ kernel, clock }: ReportRun): string {
-  return `${kernel} kernel, ${clock} clock`;
+  return `${kernel} kernel, ${clock === 'real' ? 'real time' : 'warp clock'}`;
 }
 
 /** '10 min of lab time in 9.1 s (66x)' */
@@ -90,6 +101,6 @@ export const OUTCOME_WORDS: Readonly<
   pass: 'Pass',
   fail: 'Fail',
   inconclusive: 'Inconclusive',
-  'not-clean': 'Not clean',
-  known: 'Known failure',
+  'not-clean': 'Cleanup failed',
+  known: 'Expected failure',
 };

@@ -127,12 +127,12 @@ interface Mutable {
   leftNs: number | null;
 }
 
-/** 'lost', 'passed' with how long it took where that is more than a cable takes, or 'fate not known' */
+/** 'lost', 'delivered' with how long it took where that is more than a cable takes, or 'delivery unknown' */
 export function frameFate({ t, leftNs }: FrameStory): string {
   if (leftNs === 'never') return 'lost';
-  if (leftNs === 'not-known') return 'fate not known';
+  if (leftNs === 'not-known') return 'delivery unknown';
   const tookNs = leftNs - t;
-  return tookNs < 1e6 ? 'passed' : `passed after ${textOfNs(tookNs)}`;
+  return tookNs < 1e6 ? 'delivered' : `delivered after ${textOfNs(tookNs)}`;
 }
 
 /** 'sw-a:eth3 -> sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2' */

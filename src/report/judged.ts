@@ -1,8 +1,8 @@
 /** What people read of how the dose of a fault was judged. */
 export const JUDGED = {
-  'as-asked': 'as asked',
-  off: 'not as asked',
-  'nothing-met-it': 'nothing met it',
-  'not-counted': 'not counted',
-  'not-reached': 'never reached',
+  'as-asked': 'matches',
+  off: 'does not match',
+  'nothing-met-it': 'no traffic',
+  'not-counted': 'not measured',
+  'not-reached': 'limit not reached',
 } as const;

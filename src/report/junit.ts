@@ -1,3 +1,5 @@
+import { failureSentence } from '../check/failure-sentence.ts';
+import { sentence } from '../check/words.ts';
 import { markup } from './markup.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { commandText, marginText, whenText } from './figures.ts';
@@ -238,16 +240,19 @@ function checkCase(check: ReportCheck, { answer, where, link }: Around): Case {
     case 'pass':
       return { ...own, result: 'passed', body: systemOut([...answer, ...check.notes, ...where]) };
     case 'fail': {
-      const body = element('failure', 'fail', check.observed, story, answer) + link;
+      const body =
+        element('failure', 'fail', sentence(failureSentence(check)), story, answer) + link;
       return { ...own, result: 'failure', body };
     }
     case 'inconclusive': {
-      const why = check.notes[0] ?? check.observed;
+      const why = sentence(
+        `could not evaluate "${check.name}": ${check.notes[0] ?? check.observed}`,
+      );
       const body = element('error', 'inconclusive', why, story, answer) + link;
       return { ...own, result: 'error', body };
     }
     case 'known': {
-      const why = `known: ${check.known ?? ''}`;
+      const why = `expected failure: ${check.known ?? ''}`;
       const skipped = `      <skipped message="${attribute(why)}">${escape(why)}</skipped>`;
       return { ...own, result: 'skipped', body: `${skipped}\n${systemOut([...answer, story])}` };
     }
@@ -261,7 +266,7 @@ function storyOf(check: ReportCheck): readonly string[] {
   if (check.margin !== null) lines.push(`margin: ${marginText(check.margin)}`);
   if (check.violations.length > 0) lines.push(`when: ${whenText(check.violations, 10)}`);
   lines.push(...check.notes.map((note) => `note: ${note}`));
-  if (check.chain !== undefined) lines.push('', 'what happened:', ...chainLines(check.chain));
+  if (check.chain !== undefined) lines.push('', 'chain of events:', ...chainLines(check.chain));
   if (check.excerpt.length > 0) lines.push('', ...check.excerpt, '');
   return lines;
 }

@@ -24,12 +24,12 @@ function lossSentences(account: LedgerAccount): string[] {
   const all = countedText(told.acked);
   const unread = members.filter(({ isRead }) => !isRead);
   if (lost === null) {
-    if (classes.unknown === 0) return [`None of ${all} acknowledged ${records} was lost.`];
+    if (classes.unknown === 0) return [`None of the ${all} acknowledged ${records} was lost.`];
     const why =
       unread.length === 0
-        ? 'no member was read in the end'
-        : `${listText(unread.map(({ member }) => member))} could not be read in the end`;
-    return [`Nobody knows whether acknowledged ${records} were lost: ${why}.`];
+        ? 'no member was read at the end'
+        : `${listText(unread.map(({ member }) => member))} could not be read at the end`;
+    return [`It is unknown whether acknowledged ${records} were lost: ${why}.`];
   }
   const least = unread.length === 0 ? '' : 'At least ';
   const verb = lost.count === 1 ? 'was' : 'were';
@@ -48,21 +48,20 @@ function lossSentences(account: LedgerAccount): string[] {
 /** More of them are summed up by member. */
 const MOST_TAKERS = 5;
 
-/** ': db-2 took 135 of them (8 s .. 35 s), db-1 302 (45 s .. 105 s)' */
+/** ': db-2 accepted 135 of them (8 s .. 35 s), db-1 accepted 302 (45 s .. 105 s)' */
 function takersText({ takers, divided }: LostRecords): string {
   const shown = takers.length > MOST_TAKERS ? byMember(takers) : takers;
   const [first, ...others] = shown;
   if (first === undefined) return '';
   const counts = shown.map(({ count }) => countedText(count));
   const each = shown.map((taken, i) => {
-    const what =
-      i > 0 ? counts[i] : others.length === 0 ? 'took them' : `took ${counts[i]} of them`;
-    return `${taken.member} ${what} (${timesText(taken)})`;
+    const what = i > 0 ? counts[i] : others.length === 0 ? 'them' : `${counts[i]} of them`;
+    return `${taken.member} accepted ${what} (${timesText(taken)})`;
   });
   const rival =
     divided === null
       ? ''
-      : `, while ${divided.other} took others from ${secondsText(divided.fromNs)} on`;
+      : `, while ${divided.other} accepted other writes starting at ${secondsText(divided.fromNs)}`;
   return `: ${each.join(', ')}${rival}`;
 }
 
@@ -85,7 +84,7 @@ function byMember(takers: readonly Taken[]): readonly TakenTimes[] {
 
 function timesText({ fromNs, toNs, times = 1 }: TakenTimes): string {
   const [from, to] = [secondsText(fromNs), secondsText(toNs)];
-  if (times > 1) return `${String(times)} times between ${from} and ${to}`;
+  if (times > 1) return `in ${String(times)} periods between ${from} and ${to}`;
   return from === to ? `at ${from}` : `${from} .. ${to}`;
 }
 
@@ -93,9 +92,9 @@ function secondsText(ns: number): string {
   return `${trimmed(ns / 1e9, 1)} s`;
 }
 
-/** 'orders' where that is what the probe is called, else 'records of db' */
+/** 'orders' where that is what the probe is called, else 'db records' */
 function recordsOf({ ledger }: LedgerAccount): string {
-  return /^[a-z]+s$/.test(ledger) ? ledger : `records of ${ledger}`;
+  return /^[a-z]+s$/.test(ledger) ? ledger : `${ledger} records`;
 }
 
 function outageSentences({ clients, readers }: LedgerAccount): string[] {
@@ -115,18 +114,14 @@ function registerSentences({ registers, readers }: LedgerAccount): string[] {
   const { reads, stale, linearizable, proof } = registers;
   const sentences = readers
     .filter(({ isAnswered }) => !isAnswered)
-    .map(
-      ({ client }) => `No read of ${client} was ever answered, so stale reads cannot be ruled out.`,
-    );
+    .map(({ client }) => `No read by ${client} was answered, so stale reads cannot be ruled out.`);
   if (stale > 0) {
-    sentences.push(
-      `${countedText(stale)} of ${countedText(reads)} reads gave a value that had been overwritten.`,
-    );
+    sentences.push(`${countedText(stale)} of ${countedText(reads)} reads returned a stale value.`);
   }
   if (linearizable === 'no') {
-    sentences.push(`No single copy can have given these answers: ${proofText(proof)}.`);
+    sentences.push(`The history is not linearizable: ${proofText(proof)}.`);
   } else if (linearizable === 'not-decided') {
-    sentences.push('Whether a single copy could have given all answers was not decided.');
+    sentences.push('chaos could not decide whether the history is linearizable.');
   }
   return sentences;
 }

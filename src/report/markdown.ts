@@ -1,3 +1,4 @@
+import { countText } from '../check/words.ts';
 import { markup } from './markup.ts';
 
 /** A part of a document. Where there is no room for all of it, lines go from its middle: a table stays one, a fence is closed. */
@@ -14,7 +15,7 @@ const MOST_CHARACTERS = 1000;
 /**
  * Blocks as one document of at most so many bytes. What comes first matters most, and yet no block takes more than half of what is
  * left.
- * @param rest where all of it is: 'report.html has all of them'
+ * @param rest where all of it is: 'see report.html'
  */
 export function joinBlocks(
   blocks: readonly MarkdownBlock[],
@@ -25,7 +26,7 @@ export function joinBlocks(
   const wanted = blocks.filter(({ text }) => text !== '');
   for (const [i, block] of wanted.entries()) {
     if (left < NO_ROOM_BYTES) {
-      texts.push(`_${String(wanted.length - i)} more parts: ${rest}_`);
+      texts.push(`_${countText(wanted.length - i, 'more section')}: ${rest}_`);
       break;
     }
     const text = cut(block, left / 2, rest);
@@ -51,7 +52,7 @@ function cut({ text, head = 0, end = 0 }: MarkdownBlock, most: number, rest: str
     at += 1;
   }
   const kept = at === head && size > most ? [] : [...lines.slice(0, at), ...lines.slice(last)];
-  const note = `_${String(last - at)} more lines: ${rest}_`;
+  const note = `_${countText(last - at, 'more line')}: ${rest}_`;
   return [...kept, ...(kept.length === 0 ? [] : ['']), note].join('\n');
 }
 

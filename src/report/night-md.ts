@@ -19,7 +19,7 @@ type Kind = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
 /** What to look at first, and how a headline counts it. */
 const KINDS: readonly (readonly [Kind, string])[] = [
   ['fail', 'failed'],
-  ['not-clean', 'not clean'],
+  ['not-clean', 'with failed cleanup'],
   ['not run', 'could not run'],
   ['inconclusive', 'inconclusive'],
   ['pass', 'passed'],
@@ -50,7 +50,7 @@ export function nightMarkdown(
     }),
     { text: table(of('pass')), head: 2 },
   ];
-  return joinBlocks(blocks, { mostBytes, rest: 'the reports and the log of this job have them' });
+  return joinBlocks(blocks, { mostBytes, rest: 'see the reports and the job log' });
 }
 
 function kindOf({ report }: NightEntry): Kind {
@@ -63,7 +63,7 @@ function iconOf(kind: Kind): string {
 
 function table(entries: readonly NightEntry[]): string {
   return markdownTable(
-    ['', 'run', 'answer', 'checks', 'report'],
+    ['', 'run', 'result', 'checks', 'report'],
     entries.map((one) => {
       const { label, report, path = '', said = '' } = one;
       const failed = report?.checks.filter(({ outcome }) => outcome === 'fail') ?? [];
@@ -72,7 +72,9 @@ function table(entries: readonly NightEntry[]): string {
         iconOf(kindOf(one)),
         label,
         answer ?? (report === undefined ? (said.split('\n')[0] ?? '') : reason),
-        failed.length > 0 ? failed.map(({ name }) => name).join('; ') : answer && judgement,
+        failed.length > 0
+          ? `Failed: ${listText(failed.map(({ name }) => `"${name}"`))}`
+          : answer && judgement,
         path,
       ].map((cell) => cell ?? '');
     }),

@@ -26,9 +26,25 @@ export function painter(color: boolean): Paint {
   return (style, text) => (text === '' ? '' : `\u001b[${CODES[style]}m${text}\u001b[0m`);
 }
 
-/** What a daemon or a file name put into a text must not steer the terminal. */
+/**
+ * Makes a text safe to print on one line: a daemon's output or a file name must not control the terminal. Line breaks and tabs
+ * are ordinary text, so they become separators. Other control characters become U+FFFD.
+ */
 export function printable(text: string): string {
-  return text.replace(/[\u0000-\u001f\u007f-\u009f]/g, '\ufffd');
+  const lines = text.split(/\r?\n/u);
+  const joined =
+    lines.length === 1
+      ? text
+      : lines
+          .map((line) => line.trim())
+          .filter((line) => line !== '')
+          .join('; ');
+  return joined.replaceAll('\t', ' ').replace(/[\u0000-\u001f\u007f-\u009f]/g, '\ufffd');
+}
+
+/** A line of the block that ends a run's output. The values line up under each other. */
+export function labeled(label: string, value: string): string {
+  return `${label.padEnd('reproduce'.length)}  ${value}`;
 }
 
 export function textOfBlocks(blocks: readonly (readonly string[])[]): string {

@@ -7,7 +7,7 @@ export function problemLines({ verdict, dose, host, clean }: Report, paint: Pain
   const said = isProof ? '' : verdict.judgement;
   return (
     [
-      ['dose', dose.problems],
+      ['fault', dose.problems],
       ['host', host.problems],
       ['left behind', clean.left],
     ] as const

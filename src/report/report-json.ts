@@ -4,6 +4,7 @@ import { manualChange } from '../check/manual-changes.ts';
 import type { BudgetUse, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { Span } from '../check/truth.ts';
+import { capitalized, countText, sentence } from '../check/words.ts';
 import { attachedLines } from '../plan/describe/describe-attached.ts';
 import type { LedgerAccount } from '../ledger/account.ts';
 import type { HostEvent, RunEvent } from '../record/events.ts';
@@ -93,7 +94,7 @@ export function reportOf(source: ReportSource): Report {
 /** The answer comes first, and what the checks made of it after it. */
 function withAnswer(answer: string | undefined, reason: string): string {
   if (answer === undefined) return reason;
-  return `${answer.replace(/[.]$/u, '')}. ${reason.slice(0, 1).toUpperCase()}${reason.slice(1)}`;
+  return `${answer.replace(/[.]$/u, '')}. ${capitalized(reason)}`;
 }
 
 function runFacts(run: RunFile, host: readonly HostEvent[], result: RunResult): ReportRun {
@@ -232,7 +233,7 @@ function faultFacts(fault: FaultResult, run: RunFile): ReportFault {
     measured:
       fault.window === null
         ? 'not injected'
-        : [...fault.acted, ...fault.failures, ...measured].join('; ') || 'not counted',
+        : [...fault.acted, ...fault.failures, ...measured].join('; ') || 'not measured',
     doses: fault.doses.map((dose) => ({ ...dose })),
   };
 }
@@ -244,13 +245,13 @@ function manualChangeNotes({ run, host, result }: ReportSource): string[] {
   const wasPaused = host.some(({ type }) => type === 'paused');
   const text = manualChange(run, host) ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
   if (text === undefined || result.reason.includes(text)) return [];
-  return [`${text.charAt(0).toUpperCase()}${text.slice(1)}.`];
+  return [sentence(text)];
 }
 
 /** What nobody knows, where the verdict does not say it already. */
 function unknownNotes({ unknown, reason }: RunResult): string[] {
   if (unknown === '' || reason.includes(unknown)) return [];
-  return [`${unknown[0]?.toUpperCase() ?? ''}${unknown.slice(1)}.`];
+  return [sentence(unknown)];
 }
 
 function notesOf(
@@ -261,13 +262,13 @@ function notesOf(
   const notes: string[] = [];
   if (run.clock === 'warp') {
     notes.push(
-      'Warp clock: computing and disk take no time, so delays and latencies omit them. Times that protocols wait for are exact.',
+      'Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.',
     );
   }
   const about = attachedLines(run.plan.topology);
-  notes.push(...about.map((line) => `${line[0]?.toUpperCase() ?? ''}${line.slice(1)}.`));
+  notes.push(...about.map(sentence));
   for (const [step, why] of skipped) notes.push(`Step ${step} was not injected: ${why}.`);
-  if (run.noFaults) notes.push('A control run: --no-faults, nothing was injected.');
+  if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
   for (const event of events) {
     if (event.type === 'notice') {
       const where = [event.node, event.key].filter((part) => part !== undefined).join(' ');
@@ -279,7 +280,7 @@ function notesOf(
   const lost = events.filter((event) => event.type === 'gap');
   for (const gap of lost) {
     const when = `${String(toMs(gap.since))} .. ${String(toMs(gap.t))} ms`;
-    notes.push(`${String(gap.lost)} records of ${gap.source} were lost at ${when}.`);
+    notes.push(`Lost ${countText(gap.lost, 'record')} from ${gap.source} at ${when}.`);
   }
   return [...new Set(notes)];
 }

@@ -20,45 +20,54 @@ const plain = z.union([z.number(), z.boolean(), z.string()]).nullable();
 
 const span: z.ZodType<ReportSpan> = z
   .strictObject({ fromMs: z.number(), toMs: z.number() })
-  .describe('ms of lab time since ready');
+  .describe('Lab time in ms since the lab was ready.');
 
 const run: z.ZodType<ReportRun> = z.strictObject({
   id: z.string(),
   scenario: z.string(),
   about: z.string(),
-  file: z.string().describe('the scenario file, as it was named'),
-  variant: z.array(z.string()).describe('parameters set on the command line, name=value'),
+  file: z.string().describe('The path of the scenario file, as given on the command line.'),
+  variant: z.array(z.string()).describe('Parameters set on the command line, as name=value.'),
   seed: z.int(),
   kernel: z.enum(['host', 'embedded']),
   clock: z.enum(['real', 'warp']),
   driver: z.string(),
-  why: z.string().describe('why this kernel and clock'),
-  startedAt: z.string().describe('ISO 8601, wall clock'),
+  why: z.string().describe('Why chaos chose this kernel and clock.'),
+  startedAt: z.string().describe('When the run started, in real time (ISO 8601).'),
   invokedAt: z
     .string()
     .optional()
-    .describe('when the command began that this run is one of, likewise'),
-  durationMs: z.number().describe('lab clock, from ready to the end'),
-  wallMs: z.number().nullable().describe('wall clock, of the whole command'),
+    .describe('When the command that includes this run started, in real time (ISO 8601).'),
+  durationMs: z.number().describe('Lab time from ready to the end of the run.'),
+  wallMs: z
+    .number()
+    .nullable()
+    .describe('Real time that the run took, including setup and cleanup.'),
   endReason: z.string(),
   noFaults: z.boolean(),
-  command: z.array(z.string()).describe('runs it again'),
+  command: z.array(z.string()).describe('The command that reproduces this run.'),
   lab: z.strictObject({
     name: z.string(),
     file: z.string(),
     nodes: z.int(),
     links: z.int(),
   }),
-  build: z.record(z.string(), z.string()).describe('same scenario, seed and build: same digest'),
+  build: z
+    .record(z.string(), z.string())
+    .describe(
+      'Identifies the build. With the warp clock, the same scenario, seed and build give the same run checksum.',
+    ),
   sources: z
     .strictObject({
       scenario: z.string(),
       lab: z.string(),
-      files: z.string().optional().describe('those that the lab binds'),
-      plan: z.string().describe('what both come to, with this seed and these parameters'),
+      files: z.string().optional().describe('Checksum of the files that the lab bind-mounts.'),
+      plan: z
+        .string()
+        .describe('Checksum of the plan made from the scenario, lab, seed and parameters.'),
     })
     .optional()
-    .describe('digests of what people wrote for it'),
+    .describe('Checksums of the input files.'),
   versions: z.record(z.string(), z.string()),
   git: z.strictObject({ head: z.string(), dirty: z.boolean() }).nullable(),
 });
@@ -71,7 +80,11 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
   expected: z.string(),
   observed: z.string(),
   margin: z
-    .strictObject({ of: part, unit, value: z.number().describe('negative is beyond the limit') })
+    .strictObject({
+      of: part,
+      unit,
+      value: z.number().describe('Distance to the limit. Negative if the limit was exceeded.'),
+    })
     .nullable(),
   notes: z.array(z.string()),
   known: z.string().nullable(),
@@ -82,50 +95,59 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
     z.strictObject({
       of: part,
       unit,
-      observed: z.number().nullable().describe('null: it never came to be'),
+      observed: z.number().nullable().describe('null if the expected state was not reached.'),
       allowed: z.number(),
-      resolution: z.number().describe('how exactly `observed` is known'),
+      resolution: z.number().describe('The measurement resolution of `observed`.'),
     }),
   ),
-  signals: z.array(z.string()).describe('the signals that it reads'),
+  signals: z.array(z.string()).describe('The signals that the check reads.'),
   excerpt: z
     .array(z.string())
-    .describe('of the first check that failed: what happened around its first violation'),
+    .describe('The events around the first violation. Empty except for the first failed check.'),
   chain: z
     .strictObject({
       events: z.array(
         z.strictObject({
           atMs: z.number(),
           type: z.enum(['step', 'seen', 'check']),
-          by: z.string().optional().describe('the observer or probe that saw it'),
+          by: z.string().optional().describe('The observer or probe that reported the event.'),
           text: z.string(),
         }),
       ),
-      omitted: z.number().describe('events of that time for which there was no room'),
+      omitted: z
+        .number()
+        .describe('The number of further events in this period that are not listed.'),
     })
     .optional()
-    .describe('of a check that failed: what happened before and during a violation'),
+    .describe('The chain of events before and during a violation. Only for failed checks.'),
 });
 
 const measure: z.ZodType<ReportMeasure> = z.strictObject({
   name: z.string(),
   form: z.string(),
   text: z.string(),
-  value: plain.describe('null: not known, and the notes say why'),
+  value: plain.describe('null if there is no value. `notes` gives the reason.'),
   unit: z.string(),
   status: z
     .enum(MEASURE_STATUSES)
     .optional()
-    .describe('partial: part of the window was not observed, so a time or count is a lower bound'),
+    .describe(
+      'Whether the value is exact, or why there is none. `partial` means that part of the window was not observed, so a time or count is a lower bound.',
+    ),
   answered: z
     .number()
     .optional()
-    .describe('for the latency of a probe: the share of packets or requests that were answered'),
+    .describe('For probe latencies: the fraction of packets or requests that were answered.'),
   better: z
     .enum(['lower', 'higher', 'neither'])
     .optional()
-    .describe('absent: neither the scenario nor the signals declare it'),
-  resolution: z.number().nullable().describe('in `unit`; null where the signal does not say'),
+    .describe(
+      'Which direction is an improvement. Absent if neither the scenario nor the signals declare it.',
+    ),
+  resolution: z
+    .number()
+    .nullable()
+    .describe('The measurement resolution, in `unit`. null if the signal declares none.'),
   n: z.int(),
   window: z.string(),
   span: span.nullable(),
@@ -137,23 +159,23 @@ const dose: z.ZodType<ReportDose> = z.strictObject({
   direction: z.enum(['a>b', 'b>a']),
   way: z.string(),
   quantity: z.string(),
-  asked: z.number().nullable().describe('ratio 0..1, ns, or bit/s'),
-  measured: z.number().nullable().describe('ratio 0..1, ns, or bit/s'),
+  asked: z.number().nullable().describe('The configured value: a ratio from 0 to 1, ns or bit/s.'),
+  measured: z.number().nullable().describe('The measured value, in the same unit as `asked`.'),
   interval: z
     .tuple([z.number(), z.number()])
     .nullable()
-    .describe('where the true value lies, 99.9 % sure; null: nothing says so'),
-  seen: z.int().describe('packets that met the fault'),
-  hit: z.int().describe('packets that it hit'),
+    .describe('The 99.9 % confidence interval of the measured value. null if there is none.'),
+  seen: z.int().describe('The number of packets that reached the fault.'),
+  hit: z.int().describe('The number of packets that the fault affected.'),
   judged: z.enum(['as-asked', 'off', 'nothing-met-it', 'not-counted', 'not-reached']),
 });
 
 const fault: z.ZodType<ReportFault> = z.strictObject({
-  id: z.string().describe('the step; with #n where a step has several faults'),
+  id: z.string().describe('The step id, followed by #n if the step has several faults.'),
   step: z.string(),
   kind: z.string(),
   target: z.string(),
-  startMs: z.number().nullable().describe('null: never injected'),
+  startMs: z.number().nullable().describe('null if the fault was never injected.'),
   endMs: z.number().nullable(),
   asked: z.string(),
   measured: z.string(),
@@ -178,13 +200,13 @@ const signal: z.ZodType<ReportSignal> = z.strictObject({
 
 const records = z.int().min(0);
 
-const sinceEvent = z.number().nullable().describe('since the event');
+const sinceEvent = z.number().nullable().describe('Time since the event, in ms.');
 const phases = z.array(
   z.strictObject({
     stage: z.enum(['detected', 'flooded', 'computed', 'in-zebra', 'in-fib']),
     node: z.string(),
     what: z.string(),
-    afterMs: z.number().describe('since the event'),
+    afterMs: z.number().describe('Time since the event, in ms.'),
   }),
 );
 const converging = {
@@ -247,23 +269,31 @@ const convergence: z.ZodType<ReportConvergence> = z.strictObject({
 
 const ledger: z.ZodType<ReportLedger> = z.strictObject({
   name: z.string(),
-  sentences: z.array(z.string()).describe('what was lost, for people'),
+  sentences: z
+    .array(z.string())
+    .describe('A readable summary of data loss, outages and stale reads.'),
   clients: z.array(
     z.strictObject({
       name: z.string(),
-      acked: records.describe('records that it was told are kept'),
-      failed: records.describe('refused: surely not applied'),
-      unknown: records.describe('without an answer, or with one that leaves it open'),
-      lost: records.describe('acknowledged, and missing on a member in the end'),
+      acked: records.describe('Writes that the store acknowledged.'),
+      failed: records.describe('Writes that the store rejected and certainly did not apply.'),
+      unknown: records.describe('Writes with no answer or an ambiguous answer.'),
+      lost: records.describe('Acknowledged writes that are missing on a member at the end.'),
       outage: z
         .strictObject({ fromMs: z.number(), toMs: z.number(), open: z.boolean() })
-        .describe('the longest time without an acknowledged write; open: it had not ended'),
+        .describe(
+          'The longest period without an acknowledged write. `open` is true if it lasted until the end of the run.',
+        ),
     }),
   ),
   members: z.array(
     z.strictObject({
       name: z.string(),
-      missing: records.nullable().describe('acknowledged records that it lacks; null: not read'),
+      missing: records
+        .nullable()
+        .describe(
+          'Acknowledged records that this member lacks. null if the member could not be read.',
+        ),
       problem: z.string(),
     }),
   ),
@@ -277,14 +307,16 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
       duplicated: records,
       reordered: records,
     })
-    .describe('what became of them in the end'),
-  lost: span.nullable().describe('from the first acknowledged record that was lost to the last'),
+    .describe('The number of records in each final state.'),
+  lost: span.nullable().describe('The period from the first to the last lost acknowledged record.'),
   registers: z
     .strictObject({
       reads: records,
-      stale: records.describe('reads of a value that had been overwritten'),
+      stale: records.describe('Reads that returned an overwritten value.'),
       linearizable: z.enum(['yes', 'no', 'not-decided']),
-      proof: z.array(z.string()).describe("of 'no': the fewest operations that show it"),
+      proof: z
+        .array(z.string())
+        .describe('If `linearizable` is `no`: a minimal set of operations that proves it.'),
     })
     .nullable(),
 });
@@ -296,14 +328,20 @@ export const reportSchema: z.ZodType<Report> = z
     run,
     verdict: z.strictObject({
       outcome: z.enum(['pass', 'fail', 'inconclusive', 'not-clean']),
-      reason: z.string().describe('the answer, if there is one, and the judgement'),
+      reason: z
+        .string()
+        .describe('The result as text: `answer`, if there is one, followed by `judgement`.'),
       answer: z
         .string()
         .optional()
-        .describe("what the scenario's question comes to, with its figures"),
-      judgement: z.string().describe('what was made of the checks'),
-      details: z.array(z.string()).describe('more of it, line by line'),
-      checks: z.enum(['pass', 'fail', 'inconclusive']).describe('what the checks alone say'),
+        .describe("The scenario's `answer` text, with the measured values filled in."),
+      judgement: z.string().describe('Why the run has this outcome.'),
+      details: z
+        .array(z.string())
+        .describe('Further details, such as the end of a daemon log, one line per item.'),
+      checks: z
+        .enum(['pass', 'fail', 'inconclusive'])
+        .describe('The result of the checks alone, without fault verification, host and cleanup.'),
     }),
     dose: z.strictObject({
       outcome: z.enum(['delivered', 'not-delivered', 'not-asked', 'unknown']),
@@ -324,12 +362,17 @@ export const reportSchema: z.ZodType<Report> = z
     measures: z.array(measure),
     faults: z.array(fault),
     signals: z.array(signal),
-    convergence: convergence.optional().describe('where routes or the way of a flow were watched'),
-    ledgers: z.array(ledger).optional().describe('of the probes of this kind, if there are any'),
-    notes: z.array(z.string()).describe('what a reader of any figure must know'),
-    digest: z.string().describe('SHA-256 of events.ndjson'),
+    convergence: convergence
+      .optional()
+      .describe('Convergence times. Present if the run observed routes or the path of a flow.'),
+    ledgers: z
+      .array(ledger)
+      .optional()
+      .describe('The results of the ledger probes, if there are any.'),
+    notes: z.array(z.string()).describe('Caveats that apply to the whole run.'),
+    digest: z.string().describe('The run checksum: the SHA-256 of events.ndjson.'),
   })
-  .meta({ title: 'report.json of chaos', description: `version ${REPORT_SCHEMA}` });
+  .meta({ title: 'chaos report.json', description: `Schema version ${REPORT_SCHEMA}` });
 
 /** The JSON Schema (draft 2020-12) that `chaos schema report` prints. */
 export function reportJsonSchema(): Record<string, unknown> {

@@ -57,8 +57,8 @@ function summaryText(
   { min, max }: { readonly min: number | null; readonly max: number | null },
   changes: number,
 ): string {
-  if (last === null && changes === 0) return 'never known';
-  const end = last === null ? 'not known at the end' : `${valueText(last)} at the end`;
+  if (last === null && changes === 0) return 'no data';
+  const end = last === null ? 'unknown at the end' : `${valueText(last)} at the end`;
   const span =
     min === null || max === null || min === max ? '' : `${valueText(min)} .. ${valueText(max)}, `;
   return changes === 0
@@ -68,7 +68,7 @@ function summaryText(
 
 /** A value of a signal, already in its shown unit. */
 export function valueText(value: SignalValue): string {
-  if (value === null) return 'not known';
+  if (value === null) return 'unknown';
   if (typeof value === 'number') return trimmed(value, Math.abs(value) >= 100 ? 1 : 3);
   return String(value);
 }

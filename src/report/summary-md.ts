@@ -1,4 +1,5 @@
 import { doseText } from '../check/dose-text.ts';
+import { sentence } from '../check/words.ts';
 import {
   budgetText,
   commandText,
@@ -44,7 +45,7 @@ export const MOST_SUMMARY_BYTES: number = 900 * 1024;
 export function summaryMarkdown(report: Report): string {
   return joinBlocks(summaryBlocks(report), {
     mostBytes: MOST_SUMMARY_BYTES,
-    rest: 'report.html has them',
+    rest: 'see report.html',
   });
 }
 
@@ -58,15 +59,15 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
       text: `## ${ICONS[verdict.outcome]} ${OUTCOME_WORDS[verdict.outcome]}: ${plain(run.scenario)}`,
     },
     ...(answer === undefined
-      ? [{ text: `${paragraph(reason)}.` }]
-      : [{ text: `**${plain(answer)}**` }, { text: `${paragraph(judgement)}.` }]),
+      ? [{ text: paragraph(sentence(reason)) }]
+      : [{ text: `**${plain(sentence(answer))}**` }, { text: paragraph(sentence(judgement)) }]),
     { text: sentencesOf(report).map(plain).join(' ') },
     { text: verdict.details.length > 0 ? fenced(verdict.details) : '', ...fence },
     { text: `${plain(paceText(run))} · ${kernelText(run)} · seed ${String(run.seed)}` },
     { text: runGantt(report), ...fence },
     {
       text: markdownTable(
-        ['', 'check', 'expected', 'observed', 'allowed', 'margin', 'when'],
+        ['', 'check', 'expected', 'observed', 'limits', 'margin', 'when'],
         [...report.checks]
           .sort((a, b) => rankOf(a) - rankOf(b))
           .map((check) => [
@@ -90,7 +91,7 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
     { text: bullets([...report.dose.problems, ...report.host.problems, ...report.clean.left]) },
     { text: bullets(report.notes) },
     { text: fenced([commandText(run.command)], 'sh'), ...fence },
-    { text: `digest of events.ndjson: \`${report.digest}\`` },
+    { text: `Run checksum (SHA-256 of events.ndjson): \`${report.digest}\`` },
   ];
 }
 
@@ -101,14 +102,15 @@ function rankOf({ outcome }: ReportCheck): number {
 
 function chainText({ name, outcome, chain }: ReportCheck): string {
   if (chain === undefined) return '';
-  return `${ICONS[outcome]} ${plain(name)}: what happened\n\n${fenced(chainLines(chain))}`;
+  const result = outcome === 'known' ? 'Expected failure' : 'Failed';
+  return `${ICONS[outcome]} ${result}: "${plain(name)}". Chain of events:\n\n${fenced(chainLines(chain))}`;
 }
 
 function excerpt(report: Report): string {
   const check = report.checks.find((candidate) => candidate.excerpt.length > 0);
   if (check === undefined) return '';
   return [
-    `<details><summary>Around the first violation of ${markup(check.name)} (± 2 s)</summary>`,
+    `<details><summary>Events around the first violation of "${markup(check.name)}" (± 2 s)</summary>`,
     '',
     fenced(check.excerpt),
     '',
@@ -124,11 +126,11 @@ function measureTables({ measures }: Report): string[] {
       : `${measureText(measure)} ${resolutionText(measure)} (n = ${String(measure.n)})`;
   return [
     markdownTable(
-      ['measure of each step', ...steps],
+      ['measure per step', ...steps],
       rows.map((row) => [row.name, ...row.cells.map(figure)]),
     ),
     markdownTable(
-      ['measure', 'value', 'during', ''],
+      ['measure', 'value', 'during', 'notes'],
       others.map((one) => [one.name, figure(one), one.window, one.notes.join('; ')]),
     ),
   ];
@@ -151,5 +153,8 @@ function doses(report: Report): string {
       JUDGED[dose.judged],
     ]);
   });
-  return markdownTable(['fault', 'kind', 'where', '', 'asked', 'measured', 'n', ''], rows);
+  return markdownTable(
+    ['fault', 'kind', 'target', 'quantity', 'configured', 'measured', 'n', 'verification'],
+    rows,
+  );
 }

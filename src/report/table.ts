@@ -122,7 +122,14 @@ function worstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
   return WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
 }
 
-/** '20 runs: 2 fail, 18 pass' */
+const COUNTED_OUTCOMES: Readonly<Record<RunTableRow['outcome'], string>> = {
+  'not-clean': 'with failed cleanup',
+  fail: 'failed',
+  inconclusive: 'inconclusive',
+  pass: 'passed',
+};
+
+/** 'flaky-wan: 20 runs, 2 failed, 18 passed' */
 function headline({ scenario, rows }: RunTable): string {
   const said = outcomesText(rows);
   return `${scenario}: ${countText(rows.length, 'run')}${said === '' ? '' : `, ${said}`}`;
@@ -131,7 +138,7 @@ function headline({ scenario, rows }: RunTable): string {
 function outcomesText(rows: readonly RunTableRow[]): string {
   const counts = WORST_FIRST.map((outcome) => {
     const count = rows.filter((row) => row.outcome === outcome).length;
-    return count === 0 ? '' : `${String(count)} ${OUTCOME_WORDS[outcome].toLowerCase()}`;
+    return count === 0 ? '' : `${String(count)} ${COUNTED_OUTCOMES[outcome]}`;
   });
   return counts.filter((text) => text !== '').join(', ');
 }
@@ -151,7 +158,7 @@ function variantRows({ rows, measures }: RunTable): readonly (readonly string[])
     [...groups.values()].map(cell);
   const programs = [...new Set(rows.flatMap(({ versions }) => Object.keys(versions)))];
   const ran = programs
-    .map((name) => [`${name} that ran`, ...columnsOf(([run]) => run?.versions[name] ?? '-')])
+    .map((name) => [`${name} version`, ...columnsOf(([run]) => run?.versions[name] ?? '-')])
     .filter(([, first, ...others]) => others.some((other) => other !== first));
   const medians = measures.map(({ name, unit }, i) => [
     name,
@@ -165,7 +172,7 @@ function variantRows({ rows, measures }: RunTable): readonly (readonly string[])
   return [['', ...groups.keys()], ['runs', ...columnsOf(outcomesText)], ...ran, ...medians];
 }
 
-const SPREAD_HEAD = ['measure', 'min', 'median', 'max', 'mean', 'deviation', 'n'] as const;
+const SPREAD_HEAD = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
 
 /** A measure over all runs; of one that is no number what it was, and how often. */
 function spreadCells(table: RunTable, index: number): readonly string[] {
@@ -199,7 +206,7 @@ function cellText(value: ReportMeasure['value'], unit: string): string {
 }
 
 /** Left out one after the other where a terminal has no room for them. */
-const DISPENSABLE = ['deviation', 'mean', 'n'];
+const DISPENSABLE = ['std dev', 'mean', 'n'];
 
 /**
  * For a terminal: a row for each measure, those that were the same in all runs in one paragraph, and no line longer than
@@ -226,7 +233,7 @@ export function tableText(written: RunTable, width = 80): string {
   });
   const blocks = [
     measureLines(all, left),
-    isSummedUp ? filled(`the same in all runs: ${figures.join(', ')}`, width) : [],
+    isSummedUp ? filled(`identical in all runs: ${figures.join(', ')}`, width) : [],
     fits ? compared : [],
   ].filter(({ length }) => length > 0);
   return `${[headline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
@@ -332,7 +339,7 @@ ${
         comparison,
       )
 }
-${sectionHtml('Runs', ['run', 'outcome', 'why'].map(headCell), runs)}
+${sectionHtml('Runs', ['run', 'result', 'reason'].map(headCell), runs)}
 ${sectionHtml(
   'Measures',
   [

@@ -1,5 +1,5 @@
 import { doseText } from '../check/dose-text.ts';
-import { countText } from '../check/words.ts';
+import { countText, sentence } from '../check/words.ts';
 import {
   budgetText,
   commandText,
@@ -13,6 +13,7 @@ import {
 } from './figures.ts';
 import { JUDGED } from './judged.ts';
 import {
+  labeled,
   MARKS,
   OUTCOME_STYLES,
   painter,
@@ -43,17 +44,17 @@ export function terminalDetails(written: Report, options: TerminalOptions): stri
     excerptLines(report, paint),
     section('Measures', measureLines(report), paint),
     section('Convergence', convergenceLines(report), paint),
-    section('Dose', doseLines(report), paint),
+    section('Fault verification', doseLines(report), paint),
     [
       ...problemLines(report, paint),
       ...lateLines(report),
-      ...report.notes.map((note) => paint('dim', `note: ${note}`)),
+      ...report.notes.map((note) => paint('dim', `note: ${printable(note)}`)),
     ],
     [
-      `ran     ${paceText(run)}, ${kernelText(run)}, seed ${String(run.seed)}`,
-      `digest  ${report.digest}`,
-      `again   ${paint('bold', commandText(run.command))}`,
-      `report  ${paint('bold', options.reportPath)}`,
+      labeled('run', `${paceText(run)}, ${kernelText(run)}, seed ${String(run.seed)}`),
+      labeled('checksum', report.digest),
+      labeled('reproduce', paint('bold', commandText(run.command))),
+      labeled('report', paint('bold', options.reportPath)),
     ],
   ];
   return textOfBlocks(blocks);
@@ -74,8 +75,8 @@ export function failureSummary(written: Report, reportPath: string): string {
     problemLines(report, unpainted),
     [
       // a text of a program can't be named
-      ...(file === '-' ? [] : [`again   ${commandText(command)}`]),
-      `report  ${reportPath}`,
+      ...(file === '-' ? [] : [labeled('reproduce', commandText(command))]),
+      labeled('report', reportPath),
     ],
   ];
   return textOfBlocks(blocks);
@@ -83,7 +84,7 @@ export function failureSummary(written: Report, reportPath: string): string {
 
 function headLines(report: Report, paint: Paint): string[] {
   const { run, verdict } = report;
-  const headline = `${OUTCOME_WORDS[verdict.outcome].toUpperCase()}  ${run.scenario}: ${verdict.reason}`;
+  const headline = `${OUTCOME_WORDS[verdict.outcome].toUpperCase()}  ${run.scenario}: ${sentence(verdict.reason)}`;
   return [
     paint(OUTCOME_STYLES[verdict.outcome], printable(headline)),
     ...verdict.details.map((line) => `  ${printable(line)}`),
@@ -100,7 +101,7 @@ function allCheckLines(checks: readonly ReportCheck[], paint: Paint): string[] {
     return checks.flatMap((check) => checkLines(check, paint));
   }
   const count = countText(checks.length, 'check');
-  return [paint('unsure', `? none of ${count} could be judged: ${printable(why)}`)];
+  return [paint('unsure', `? none of the ${count} could be evaluated: ${printable(why)}`)];
 }
 
 function checkLines(check: ReportCheck, paint: Paint): string[] {
@@ -113,7 +114,7 @@ function checkLines(check: ReportCheck, paint: Paint): string[] {
   row('observed', check.observed);
   const spent = check.budget.filter((use) => use.allowed > 0);
   if (check.outcome !== 'inconclusive' || check.margin !== null) {
-    row('allowed', budgetText(spent));
+    row('limits', budgetText(spent));
     row('margin', marginText(check.margin));
   }
   row('when', whenText(check.violations));
@@ -125,7 +126,7 @@ function checkLines(check: ReportCheck, paint: Paint): string[] {
 function excerptLines(report: Report, paint: Paint): string[] {
   const check = report.checks.find(({ excerpt }) => excerpt.length > 0);
   if (check === undefined) return [];
-  const title = `Around the first violation of "${printable(check.name)}" (± 2 s)`;
+  const title = `Events around the first violation of "${printable(check.name)}" (± 2 s)`;
   return [paint('bold', title), ...check.excerpt.map((line) => `  ${printable(line)}`)];
 }
 
@@ -144,11 +145,11 @@ function measureLines(report: Report): string[] {
   return lines.map((line) => `  ${printable(line)}`);
 }
 
-/** '5.74 s ± 2.6 ms, n 7' */
+/** '5.74 s ± 2.6 ms (n = 7)' */
 function figureText(measure: ReportMeasure | undefined): string {
   if (measure === undefined) return '';
   const figure = `${measureText(measure)} ${resolutionText(measure)}`.trimEnd();
-  return `${figure}, n ${String(measure.n)}`;
+  return `${figure} (n = ${String(measure.n)})`;
 }
 
 /** Phases are too long for a column: they stand below their row. */
@@ -173,8 +174,8 @@ function doseLines(report: Report): string[] {
     return doses.map((dose) => [
       fault.id,
       dose.way,
-      `${dose.quantity} asked ${doseText(dose.quantity, dose.asked)}`,
-      `got ${gotText(dose)}`,
+      `${dose.quantity}: configured ${doseText(dose.quantity, dose.asked)}`,
+      `measured ${gotText(dose)}`,
       `n = ${String(framesOf(dose))}`,
       dose.judged === 'as-asked' ? '' : JUDGED[dose.judged],
     ]);
@@ -184,8 +185,8 @@ function doseLines(report: Report): string[] {
 
 function lateLines({ host }: Report): string[] {
   if (host.outcome !== 'valid' || host.lateCount === 0) return [];
-  const count = countText(host.lateCount, 'send');
-  return [`host: ${count} late, by at most ${String(host.lateMaxMs)} ms`];
+  const count = countText(host.lateCount, 'probe packet was', 'probe packets were');
+  return [`host: ${count} sent late, by up to ${String(host.lateMaxMs)} ms`];
 }
 
 function section(title: string, lines: readonly string[], paint: Paint): string[] {

@@ -1,8 +1,17 @@
-import { countText, listText } from '../check/words.ts';
+import { expectedFailureNames } from '../check/verdict.ts';
+import { countText, sentence } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
-import { commandText, msText, OUTCOME_WORDS, whenText } from './figures.ts';
+import { budgetText, commandText, kernelText, msText, OUTCOME_WORDS, whenText } from './figures.ts';
 import { sentencesOf } from './ledger-words.ts';
-import { MARKS, OUTCOME_STYLES, painter, printable, textOfBlocks, type Paint } from './paint.ts';
+import {
+  labeled,
+  MARKS,
+  OUTCOME_STYLES,
+  painter,
+  printable,
+  textOfBlocks,
+  type Paint,
+} from './paint.ts';
 import { problemLines } from './problem-lines.ts';
 import { questionOf } from './question.ts';
 import type { Report, ReportCheck } from './report.ts';
@@ -35,10 +44,10 @@ export function terminalSummary(written: Report, options: TerminalOptions): stri
     [...restLines(report), ...knownLines(report.checks, paint)],
     [...problemLines(report, paint), ...notesThatMatter(report).map((note) => `note: ${note}`)],
     [
-      `report  ${paint('bold', printable(options.reportPath))}`,
-      `again   ${commandText(again)}`,
-      ...(canDebug(report) ? [`debug   ${commandText(['chaos', 'debug', directory])}`] : []),
-      `digest  ${report.digest}`,
+      labeled('report', paint('bold', printable(options.reportPath))),
+      labeled('reproduce', commandText(again)),
+      ...(canDebug(report) ? [labeled('debug', commandText(['chaos', 'debug', directory]))] : []),
+      labeled('checksum', report.digest),
     ],
   ]);
 }
@@ -58,12 +67,12 @@ function canDebug({ run, checks }: Report): boolean {
 
 /** What a run was about, for whoever did not see it begin. */
 export function terminalHead(report: Report): string {
-  const { scenario, about, seed, variant, kernel, clock, lab } = visibleTexts(report.run);
+  const { scenario, about, seed, variant, lab } = visibleTexts(report.run);
   const of = [countText(lab.nodes, 'node'), `seed ${String(seed)}`, ...variant];
   const question = questionOf(about);
   return `${[
     printable(`${scenario}${question === '' ? '' : `  ${question}`}`),
-    printable(`${of.join(', ')}; ${kernel} kernel, ${clock} clock`),
+    printable(`${of.join(', ')}; ${kernelText(report.run)}`),
   ].join('\n')}\n`;
 }
 
@@ -87,13 +96,12 @@ export function headline(report: Report): string {
   if (ofLedgers !== '') return ofLedgers;
   if (outcome === 'pass') return restOfPass(report);
   const failed = report.checks.filter((check) => check.outcome === 'fail').length;
-  return `${String(failed)} of ${countText(report.checks.length, 'check')} did not hold`;
+  return `${String(failed)} of ${countText(report.checks.length, 'check')} failed`;
 }
 
 /** What passes says of its known failures in a line each; a fault that nobody felt stays in it. */
 function restOfPass({ verdict, checks }: Report): string {
-  const known = checks.filter(({ outcome }) => outcome === 'known').map(({ name }) => name);
-  return verdict.judgement.replace(`; known to fail: ${listText(known)}`, '');
+  return verdict.judgement.replace(expectedFailureNames(checks), '');
 }
 
 /** What held, in a line; nothing where the first line says it, or where a check that held proves nothing. */
@@ -105,32 +113,32 @@ function restLines(report: Report): string[] {
     return headline(report) === text || held === 0 ? [] : [sentence(text)];
   }
   if (held === 0 || (verdict.outcome !== 'fail' && verdict.checks !== 'inconclusive')) return [];
-  return [`${countText(held, 'other check')} held.`];
+  return [`${countText(held, 'other check')} passed.`];
 }
 
 function knownLines(checks: readonly ReportCheck[], paint: Paint): string[] {
   return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
     if (known === null) return [];
     if (outcome === 'pass') {
-      return [paint('unsure', `!  ${printable(`${name}: ${notes.at(-1) ?? 'it holds'}`)}`)];
+      return [
+        paint('unsure', `!  ${printable(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`),
+      ];
     }
     if (outcome !== 'known') return [];
     const over = budget.filter(({ observed, allowed }) => observed === null || observed > allowed);
-    const spent = over.length === 0 ? '' : ` (${overText(over)})`;
+    const spent = over.length === 0 ? '' : `, ${overText(over)}`;
     return [
-      `${MARKS.known}  ${printable(`known to fail: ${name}${spent}: ${known}`)}`,
+      `${MARKS.known}  ${printable(`expected failure: "${name}"${spent}. Reason: ${known}`)}`,
       ...chainBelow(chain),
     ];
   });
 }
 
-/** '35 s, 5 s allowed' */
+/** '35 s (limit 5 s)' */
 function overText([over]: ReportCheck['budget']): string {
   if (over === undefined) return '';
-  const text = (value: number): string =>
-    over.unit === 'episodes' ? countText(value, 'time') : msText(value);
-  const seen = over.observed === null ? 'never' : text(over.observed);
-  return over.allowed === 0 ? seen : `${seen}, ${text(over.allowed)} allowed`;
+  const isTimeWithoutLimit = over.allowed === 0 && over.unit === 'ms' && over.observed !== null;
+  return isTimeWithoutLimit ? `violated for ${msText(over.observed ?? 0)}` : budgetText([over]);
 }
 
 /** What failed is a block of its own, and so is what alone could not be judged; of several of those why is enough. */
@@ -141,8 +149,10 @@ function openChecks(checks: readonly ReportCheck[], paint: Paint): string[][] {
   const whys = groupBy(unsure, (check) => check.notes[0] ?? check.observed);
   const isNone = whys.size === 1 && unsure.length === checks.length;
   const lines = [...whys].map(([why, same]) => {
-    const names = same.map(({ name }) => name).join('; ');
-    const which = isNone ? `none of ${countText(unsure.length, 'check')} could be judged` : names;
+    const names = same.map(({ name }) => `"${name}"`).join(', ');
+    const which = isNone
+      ? `none of the ${countText(unsure.length, 'check')} could be evaluated`
+      : `could not evaluate ${names}`;
     return paint('unsure', `${MARKS.inconclusive}  ${printable(`${which}: ${why}`)}`);
   });
   return [...failed.map((check) => openCheck(check, paint)), lines];
@@ -172,9 +182,4 @@ function chainBelow(chain: ReportCheck['chain']): readonly string[] {
 /** That a clock skips idle time is true of every run in it, and the report says what follows from it. */
 function notesThatMatter({ notes }: Report): string[] {
   return notes.filter((note) => !note.startsWith('Warp clock:')).map(printable);
-}
-
-function sentence(text: string): string {
-  const begun = text.slice(0, 1).toUpperCase() + text.slice(1);
-  return /[.?!]$/u.test(begun) ? begun : `${begun}.`;
 }

@@ -14,7 +14,8 @@ function isVisible(value: unknown): boolean {
 }
 
 function visible(value: unknown): unknown {
-  if (typeof value === 'string') return visibleText(value);
+  // A Windows line break is a line break, not a control character.
+  if (typeof value === 'string') return visibleText(value.replaceAll('\r\n', '\n'));
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(visible);
   return Object.fromEntries(

@@ -10,11 +10,13 @@ import { nearName } from '../scenario/near-name.ts';
 export function failedCheck({ checks }: RunResult, name: string | undefined): CheckResult {
   const failed = checks.filter(({ outcome }) => outcome === 'fail' || outcome === 'known');
   const [first] = failed;
-  if (first === undefined) throw new ChaosError('usage', 'no check of this run failed');
-  const hint = `failed: ${failed.map((check) => JSON.stringify(check.name)).join(', ')}`;
+  if (first === undefined) throw new ChaosError('usage', 'no check failed in this run');
+  const hint = `failed checks: ${failed.map((check) => JSON.stringify(check.name)).join(', ')}`;
   if (name === undefined) {
     if (failed.length === 1) return first;
-    throw new ChaosError('usage', `${failed.length} checks failed: name one`, { hint });
+    throw new ChaosError('usage', `${failed.length} checks failed: name the check to explain`, {
+      hint,
+    });
   }
   const check = checks.find((each) => each.name === name);
   if (check === undefined) {
@@ -22,11 +24,11 @@ export function failedCheck({ checks }: RunResult, name: string | undefined): Ch
       name,
       [...failed, ...checks].map((each) => each.name),
     );
-    throw new ChaosError('usage', `this run has no check ${JSON.stringify(name)}`, {
+    throw new ChaosError('usage', `this run has no check named ${JSON.stringify(name)}`, {
       hint: near === undefined ? hint : `did you mean ${JSON.stringify(near)}?`,
     });
   }
   if (failed.includes(check)) return check;
-  const outcome = check.outcome === 'pass' ? 'held' : 'was inconclusive';
+  const outcome = check.outcome === 'pass' ? 'passed' : 'was inconclusive';
   throw new ChaosError('usage', `${JSON.stringify(name)} ${outcome} in this run`, { hint });
 }

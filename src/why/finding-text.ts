@@ -2,20 +2,27 @@ import { countText, listText } from '../check/words.ts';
 import { parseFaultName } from '../fault/fault-name.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Finding } from './find-causes.ts';
-import { countOf, worstSample, type Trial } from './trial.ts';
+import { countOf, worstSample, type Sample, type Trial } from './trial.ts';
 
-/** 'without cut', 'with cut alone' */
+/** How the outcome of a trial run is shown. The keys are the values in the JSON output. */
+export const OUTCOME_TEXTS: Readonly<Record<Sample['outcome'], string>> = {
+  fails: 'failed',
+  holds: 'passed',
+  unknown: 'inconclusive',
+};
+
+/** 'without cut', 'with only cut' */
 export function trialName(without: readonly string[], { steps }: Plan): string {
   if (without.length === 0) return 'with every step';
   if (without.length === 1) return `without ${listText(without)}`;
   const kept = steps.map(({ id }) => id).filter((id) => !without.includes(id));
-  return kept.length === 0 ? 'without any step' : `with ${listText(kept)} alone`;
+  return kept.length === 0 ? 'without any step' : `with only ${listText(kept)}`;
 }
 
-/** 'holds in 3 of 3' */
+/** 'passed in 3 of 3' */
 export function tallyText(trial: Trial): string {
   const { outcome } = worstSample(trial);
-  return `${outcome} in ${countOf(trial, outcome)} of ${trial.samples.length}`;
+  return `${OUTCOME_TEXTS[outcome]} in ${countOf(trial, outcome)} of ${trial.samples.length}`;
 }
 
 /** The answer, and what it leaves open, a sentence each. */
@@ -24,7 +31,8 @@ export function findingSentences(finding: Finding, plan: Plan): readonly string[
   return [
     answerText(finding, plan),
     ...open.map(
-      ({ without }) => `A run ${trialName(without, plan)} was inconclusive, and proves nothing.`,
+      ({ without }) =>
+        `A run ${trialName(without, plan)} was inconclusive, so it gives no evidence.`,
     ),
   ];
 }
@@ -35,23 +43,23 @@ function answerText({ answer, causes, trials }: Finding, plan: Plan): string {
   switch (answer) {
     case 'needed':
       return areSeveral
-        ? `The failure takes ${named} together: without any one of them it is gone.`
-        : `Without ${named} the failure is gone.`;
+        ? `The failure is caused by ${named} together: the check passes if any one of them is removed.`
+        : `The failure is caused by ${named}: the check passes without it.`;
     case 'sufficient':
-      return `No single step is needed: the check fails with ${areSeveral ? 'each of ' : ''}${named} alone, and holds without any step.`;
+      return `${areSeveral ? `Each of ${named}` : `Step ${named}`} is enough to cause the failure, but removing a single step does not prevent it. The check passes without any step.`;
     case 'combined':
-      return 'The failure takes several steps, and no particular one: it stays whichever is left out, and none alone brought it about.';
+      return 'The failure is caused by a combination of steps. No single step causes it, and removing a single step does not prevent it.';
     case 'no-fault':
-      return 'The check fails without any step too: look at the lab, or at whether the check expects what only a fault brings about.';
+      return 'The check also fails without any step. Either the lab has a problem, or the check expects a state that only a fault causes.';
     case 'luck': {
       const control = trials.find(({ without }) => without.length === 0)!;
       const failed = `${countOf(control, 'fails')} of ${countText(control.samples.length, 'run')}`;
-      return `Nothing is proven: with every step the check failed in only ${failed}, so where it held that may be luck. More --tries may tell.`;
+      return `No cause was found: with every step, the check failed in only ${failed}, so the passing runs may be due to chance. Try a higher --tries.`;
     }
     case 'unknown':
-      return 'No cause is proven.';
+      return 'No cause was found.';
     case 'not-repeated':
-      return 'The failure did not repeat, so leaving something out would prove nothing.';
+      return 'The failure could not be reproduced, so chaos cannot search for its cause.';
     default:
       return answer satisfies never;
   }
@@ -62,5 +70,5 @@ function causeText(cause: string, { steps }: Plan): string {
   const { step: id, index } = parseFaultName(cause);
   const { faults = [] } = steps.find((step) => step.id === id) ?? {};
   const kinds = faults.filter((_, i) => cause === id || i === index).map(({ kind }) => kind);
-  return `${cause} (${kinds.join(', ') || 'act'})`;
+  return `${cause} (${kinds.join(', ') || 'action'})`;
 }

@@ -20,7 +20,10 @@ export interface Trial {
 export function sampleOf(result: RunResult, name: string, directory: string): Sample {
   const { outcome, checks, host, dose } = result;
   // 'runs again' is a check only where it fails
-  const check = checks.find((each) => each.name === name) ?? { outcome: 'pass', observed: 'held' };
+  const check = checks.find((each) => each.name === name) ?? {
+    outcome: 'pass',
+    observed: 'passed',
+  };
   const { observed } = check;
   const isSpoiled = host.outcome === 'spoiled' || dose.outcome === 'not-delivered';
   if (check.outcome === 'known' ? !isSpoiled : check.outcome === 'fail' && outcome === 'fail') {

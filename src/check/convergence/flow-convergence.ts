@@ -20,7 +20,7 @@ export type ConvergenceOutcome =
 export function whyNotConverged(id: string, outcome: ConvergenceOutcome, window: string): string {
   if (outcome === 'unaffected') return `${id} saw no change in ${window}`;
   if (outcome === 'no-reroute') return `${id} was not rerouted in ${window}`;
-  const missed = `${id} did not converge and stay so for 5 s in ${window}`;
+  const missed = `${id} did not converge and stay stable for 5 s in ${window}`;
   if (outcome !== 'too-early') return missed;
   return `${missed}: it had recovered, but the window ended too early. Extend the step or \`recovery\``;
 }

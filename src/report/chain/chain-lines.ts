@@ -21,5 +21,5 @@ export function eventText({ by, text }: ReportChainEvent): string {
 }
 
 export function omittedText({ omitted }: ReportChain): string {
-  return `(and ${countText(omitted, 'more event')} in that time)`;
+  return `(${countText(omitted, 'more event')} not shown)`;
 }

@@ -16,7 +16,8 @@ export function chainLog(id: string, span: Span, source: ChainSource): ChainLog 
         return [...knownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
           const text = say({ keys, from, to });
           if (text === undefined) return [];
-          const doubt = earliestNs < atNs ? ` (at some time since ${textOfNs(earliestNs)})` : '';
+          const doubt =
+            earliestNs < atNs ? ` (or earlier: no data since ${textOfNs(earliestNs)})` : '';
           return [{ atNs, text: text + doubt }];
         });
       }),

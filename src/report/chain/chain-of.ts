@@ -198,7 +198,7 @@ function checkEvents(
     events.push({
       atNs: dueNs,
       type: 'check',
-      text: `the time allowed, ${textOfNs(allowedNs)}, is over`,
+      text: `the time limit (${textOfNs(allowedNs)}) expires`,
     });
   }
   // else it was only the window that ended, or what is known

@@ -37,9 +37,9 @@ export function lostFrames(
   return [...series.values()].flatMap((frames) =>
     streaksOf(frames, holes).map((streak) => {
       const { count, link, fromNs, toNs } = streak;
-      const fate = mayHaveWaited(streak, source) ? 'lost or held up' : 'lost';
+      const fate = mayHaveWaited(streak, source) ? 'lost or delayed' : 'lost';
       const where = `${link} toward ${endsOf(streak)?.to.node ?? 'its other end'}`;
-      const text = `${count} ${frames[0]!.plural} were ${fate} in a row on ${where}, by ${textOfNs(toNs)}`;
+      const text = `${count} consecutive ${frames[0]!.plural} ${fate} on ${where}, until ${textOfNs(toNs)}`;
       return { atNs: fromNs, untilNs: toNs, text };
     }),
   );

@@ -23,11 +23,11 @@ export function stepEvents(span: Span, source: ChainSource): readonly ChainEvent
     const step = steps.get(id);
     if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
     if (step.act !== undefined)
-      return [{ atNs: fromNs, text: `step ${id}: a command in ${step.act.node}` }];
+      return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}` }];
     const hasEnded = toNs <= span.toNs && toNs < context.times.endNs;
     return [
       { atNs: fromNs, untilNs: toNs, text: `step ${faultName(step)}` },
-      ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: out of force` }] : []),
+      ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared` }] : []),
     ];
   });
 }
@@ -40,14 +40,16 @@ export function labEvents(span: Span, { events }: ChainSource): readonly ChainEv
     switch (event.type) {
       case 'service-exited': {
         const how = event.signal ?? `exit code ${String(event.code)}`;
-        return [{ atNs, text: `${event.service} on ${event.node} ended (${how})` }];
+        return [{ atNs, text: `${event.service} on ${event.node} exited (${how})` }];
       }
       case 'service-started':
         return [{ atNs, text: `${event.service} on ${event.node} started` }];
       case 'node-down':
         return [{ atNs, text: `${event.node} went down` }];
       case 'gap':
-        return [{ atNs, text: `records of ${event.source} were lost: events may be missing here` }];
+        return [
+          { atNs, text: `records from ${event.source} were lost, so events may be missing here` },
+        ];
       default:
         return [];
     }
