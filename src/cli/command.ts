@@ -6,6 +6,8 @@ import type { Io } from './io.ts';
 export interface OptionSpec {
   readonly type: 'string' | 'boolean' | 'list';
   readonly about: string;
+  /** A one-letter alias: 'o' for `-o`. */
+  readonly short?: string;
   /** how its value is called in the help text: 'DIR' */
   readonly value?: string;
   readonly choices?: readonly string[];
@@ -47,6 +49,16 @@ export interface Command<A = unknown> {
   run(args: A, io: Io, host?: LabHost): Promise<number>;
 }
 
+/** An option name as users type it: `-d`, `--out`. */
+export function flagOf(name: string): string {
+  return name.length === 1 ? `-${name}` : `--${name}`;
+}
+
+/** All spellings of an option, the short one first. */
+export function flagsOf(name: string, { short }: OptionSpec): readonly string[] {
+  return (short === undefined ? [name] : [short, name]).map(flagOf);
+}
+
 /** Keeps a command's argument type to itself, so that all commands fit one table. */
 export function defineCommand<A>(command: Command<A>): Command {
   return { ...command, options: { ...command.options, ...labHostOptions(command.onLabHost) } };
@@ -73,23 +85,27 @@ function labHostOptions(use: Command['onLabHost']): Command['options'] {
     on: {
       type: 'string',
       value: 'HOST',
-      about: 'on a lab host, by SSH: [USER@]HOST[:PORT], or an alias',
+      about: 'use a lab host over SSH: [USER@]HOST[:PORT], or an SSH alias',
     },
     install: {
       type: 'boolean',
-      about: '--on: bring this version, its kernel and images where they are missing',
+      about: 'with --on: install this chaos version, its kernel and images if they are missing',
     },
-    'ssh-config': { type: 'string', value: 'FILE', about: '--on: instead of ~/.ssh/config' },
+    'ssh-config': {
+      type: 'string',
+      value: 'FILE',
+      about: 'with --on: read this file instead of ~/.ssh/config',
+    },
     heartbeat: {
       type: 'string',
       value: 'DURATION',
-      about: '--on: so long a silence is a lost connection (default 30s)',
+      about: 'with --on: treat the connection as lost after this much silence (default: 30s)',
     },
     ...(use === 'runs' && {
       'remote-reports': {
         type: 'string',
         value: 'DIR',
-        about: '--on: where the lab host keeps runs, or none (default: reports/ in its home)',
+        about: 'with --on: directory for runs on the lab host, or "none" (default: ~/reports)',
       },
     }),
   };

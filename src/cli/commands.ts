@@ -3,16 +3,16 @@ import type { CommandEntry } from './command.ts';
 const CHAOS_LAB: CommandEntry = {
   name: 'lab',
   about:
-    'work with a lab by hand: up, down, graph, exec, shell, list, import, lock, containerlab, images',
+    'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
   commands: [
     {
       name: 'up',
-      about: 'bring a lab up and hold it until Ctrl-C (-d: in the background)',
+      about: 'start a lab and keep it running until Ctrl-C, or in the background with -d',
       load: async () => (await import('./command/lab-up.ts')).command,
     },
     {
       name: 'down',
-      about: 'end a lab that runs in the background',
+      about: 'stop a lab that is running in the background',
       load: async () => (await import('./command/lab-down.ts')).command,
     },
     {
@@ -32,27 +32,27 @@ const CHAOS_LAB: CommandEntry = {
     },
     {
       name: 'list',
-      about: 'list the labs that run in the background',
+      about: 'list the running labs',
       load: async () => (await import('./command/lab-list.ts')).command,
     },
     {
       name: 'import',
-      about: 'write a containerlab file as a plain lab file, and say what is lost',
+      about: 'convert a containerlab file to a plain lab file, and list unsupported keys',
       load: async () => (await import('./command/lab-import.ts')).command,
     },
     {
       name: 'lock',
-      about: 'take the newest versions of the packages that a lab adds to its nodes',
+      about: "update a lab's extra packages and write its lock file",
       load: async () => (await import('./command/lab-lock.ts')).command,
     },
     {
       name: 'containerlab',
-      about: 'build the stock containerlab that labs are checked against',
+      about: 'build unmodified containerlab and print its path',
       load: async () => (await import('./command/lab-containerlab.ts')).command,
     },
     {
       name: 'images',
-      about: 'build the images that the driver containerlab runs, from Debian packages',
+      about: 'build container images for --driver containerlab',
       load: async () => (await import('./command/lab-images.ts')).command,
     },
   ],
@@ -60,16 +60,16 @@ const CHAOS_LAB: CommandEntry = {
 
 const KERNEL: CommandEntry = {
   name: 'kernel',
-  about: 'the embedded kernel: build, info',
+  about: 'manage the embedded kernel: build, info',
   commands: [
     {
       name: 'build',
-      about: 'build the embedded kernel once (5-6 minutes on 2 cores), cached by digest',
+      about: 'build and cache the embedded kernel (5-6 minutes on 2 cores)',
       load: async () => (await import('./command/kernel-build.ts')).command,
     },
     {
       name: 'info',
-      about: 'say which embedded kernel would be used',
+      about: 'show which embedded kernel runs will use',
       load: async () => (await import('./command/kernel-info.ts')).command,
     },
   ],
@@ -77,31 +77,31 @@ const KERNEL: CommandEntry = {
 
 const IMAGES: CommandEntry = {
   name: 'images',
-  about: 'the file trees that nodes run on: build, list, pull, import, export, remove',
+  about: 'manage node images: build, list, pull, import, export, remove',
   commands: [
     {
       name: 'build',
-      about: 'build images of ours from Debian packages',
+      about: 'build the built-in images from Debian packages',
       load: async () => (await import('./command/images-build.ts')).command,
     },
     {
       name: 'list',
-      about: 'list the images that are here',
+      about: 'list the installed images',
       load: async () => (await import('./command/images-list.ts')).command,
     },
     {
       name: 'pull',
-      about: 'fetch images of other people',
+      about: 'download third-party images',
       load: async () => (await import('./command/images-pull.ts')).command,
     },
     {
       name: 'import',
-      about: 'take images from an archive or an OCI layout',
+      about: 'import images from an archive or an OCI layout',
       load: async () => (await import('./command/images-import.ts')).command,
     },
     {
       name: 'export',
-      about: 'write images into one archive',
+      about: 'write images to one archive',
       load: async () => (await import('./command/images-export.ts')).command,
     },
     {
@@ -121,7 +121,7 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     name: 'attach',
-    about: 'come back to runs that were detached on a lab host, and fetch them',
+    about: 'reconnect to detached runs on a lab host and download their results',
     load: async () => (await import('./command/attach.ts')).command,
   },
   {
@@ -143,7 +143,7 @@ export const commands: readonly CommandEntry[] = [
   IMAGES,
   {
     name: 'check',
-    about: 'give the verdict of an old run again, from its files alone',
+    about: 'evaluate a stored run again and print the result',
     load: async () => (await import('./command/check.ts')).command,
   },
   {
@@ -153,7 +153,7 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     name: 'debug',
-    about: 'replay a run up to a moment, and open a shell in a node',
+    about: 'replay a run up to a given time, and open a shell in a node',
     load: async () => (await import('./command/debug.ts')).command,
   },
   {
@@ -163,17 +163,17 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     name: 'why',
-    about: 'find the step without which a failed check holds',
+    about: 'find the fault that caused a check to fail',
     load: async () => (await import('./command/why.ts')).command,
   },
   {
     name: 'pcap',
-    about: 'write the frames of a run for Wireshark, with what faults did to each',
+    about: "write a run's packets to a pcapng file for Wireshark",
     load: async () => (await import('./command/pcap.ts')).command,
   },
   {
     name: 'report',
-    about: 'write the reports of an old run again, from its files alone',
+    about: 'regenerate the reports of a stored run, or the dashboard',
     load: async () => (await import('./command/report.ts')).command,
   },
   {
@@ -183,38 +183,38 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     name: 'serve',
-    about: 'show runs in a browser, also while they go on',
+    about: 'serve the dashboard and reports over HTTP, including runs in progress',
     load: async () => (await import('./command/serve.ts')).command,
   },
   {
     name: 'compare',
-    about: 'say what moved more than chance from some runs to others',
+    about: 'compare two sets of runs and report significant changes',
     load: async () => (await import('./command/compare.ts')).command,
   },
   {
     name: 'gate',
-    about: 'for CI: is anything worse than a baseline?',
+    about: 'check runs for regressions against a baseline, for CI',
     load: async () => (await import('./command/gate.ts')).command,
   },
   {
     name: 'metrics',
-    about: 'the latest result of each scenario as OpenMetrics, for Prometheus and Grafana',
+    about: 'print the latest result of each scenario as OpenMetrics, for Prometheus',
     load: async () => (await import('./command/metrics.ts')).command,
   },
   {
     name: 'doctor',
-    about: 'say what this machine can do, and how to get what is missing',
+    about: 'check this machine, and show how to install missing requirements',
     load: async () => (await import('./command/doctor.ts')).command,
   },
   KERNEL,
   {
     name: 'cleanup',
-    about: 'undo and remove what killed runs left behind (only what is ours)',
+    about: 'undo the changes and remove the files that killed runs left behind',
     load: async () => (await import('./command/cleanup.ts')).command,
   },
   {
     name: 'init',
-    about: 'write a small scenario to start from, or copy a bundled one',
+    about: 'write a starter scenario, or copy a bundled scenario',
     load: async () => (await import('./command/init.ts')).command,
   },
   {

@@ -29,11 +29,11 @@ const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: Hint])[]
   [['version'], () => 'chaos --version'],
   [
     ['start', 'stop', 'restart'],
-    (given) => `${up(given)} and ${down(given)} for a lab, or the fault node-stop for a node`,
+    (given) => `${up(given)} and ${down(given)} for a lab, or the node-stop fault for a node`,
   ],
   [
     ['tools', 'netem'],
-    () => 'the fault impair in a scenario instead of tools netem (see chaos list faults)',
+    () => 'the impair fault in a scenario instead of tools netem (see chaos list faults)',
   ],
 ];
 
@@ -53,7 +53,7 @@ export function containerlabHint(verb: string, argv: readonly string[]): string 
     file: file === undefined ? 'FILE' : commandText([file]),
     name: name === undefined ? undefined : commandText([name]),
   });
-  return `containerlab has this command. In chaos, use ${counterpart}`;
+  return `this is a containerlab command. In chaos, use ${counterpart}`;
 }
 
 /** For containerlab's -t option on a chaos command. Undefined for any other option. */

@@ -41,7 +41,7 @@ function faultLines({ steps, run }: HeldReplay): readonly string[] {
 function comparisonLines(target: DebugTarget, replay: HeldReplay): readonly string[] {
   const { repeats } = target.again;
   if (repeats.clock === 'real') {
-    return ['Events were not compared: the run used the real clock, so a replay cannot match it.'];
+    return ['Events were not compared: the run used real time, so a replay cannot match it.'];
   }
   const { equal, difference } = replay.comparison;
   if (difference === undefined) {

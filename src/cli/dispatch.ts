@@ -39,7 +39,7 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
     return inner === undefined ? EXIT.usage : EXIT.pass;
   }
   const hint = entry.name === 'lab' ? containerlabHint(inner, innerRest) : undefined;
-  const leaf: CommandLeaf = find(inner, entry.commands, `command of "chaos ${entry.name}"`, hint);
+  const leaf: CommandLeaf = find(inner, entry.commands, `"chaos ${entry.name}" command`, hint);
   return runCommand(`${entry.name} ${leaf.name}`, await leaf.load(), innerRest, io);
 }
 
@@ -63,7 +63,9 @@ function find<E extends CommandEntry>(
   const near = nearName(name, names);
   const message = name.startsWith('-') ? `unknown option ${name}` : `unknown ${what}: ${name}`;
   throw new ChaosError('usage', message, {
-    hint: hint ?? (near === undefined ? `there are: ${names.join(', ')}` : `did you mean ${near}?`),
+    hint:
+      hint ??
+      (near === undefined ? `available commands: ${names.join(', ')}` : `did you mean ${near}?`),
   });
 }
 

@@ -80,7 +80,7 @@ export async function examine(
 async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
   const made = (name: string, path: string | undefined, fix: readonly string[]): DoctorCheck => ({
     ...{ name, ok: path !== undefined, optional: true, onlyFor: FOR_CONTAINERS },
-    detail: path ?? `not there (only ${FOR_CONTAINERS} needs it)`,
+    detail: path ?? `not found (only ${FOR_CONTAINERS} needs it)`,
     ...(path === undefined && { fix }),
   });
   const runs = (
@@ -108,14 +108,10 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
   });
   return [
     runs('dockerd', findProgram('dockerd'), '--version', ['apt-get', 'install', '-y', 'docker.io']),
-    runs('stock containerlab', findContainerlab(process.env), '--help', [
-      'chaos',
-      'lab',
-      'containerlab',
-    ]),
+    runs('containerlab', findContainerlab(process.env), '--help', ['chaos', 'lab', 'containerlab']),
     ...sets.map(({ names, disk }) => {
       const of = names.length === 0 ? '' : `: ${names.join(', ')}`;
-      return made(`images of containers${of}`, disk, buildCommand(names));
+      return made(`container images${of}`, disk, buildCommand(names));
     }),
     ...places,
   ];
@@ -147,7 +143,9 @@ function say(
   ]);
   io.out(`${table(rows).join('\n')}\n`);
   if (commands.length === 0) return;
-  io.out(`\nto get what is missing${on === '' ? '' : ' there'} (or: chaos doctor --fix${on}):\n`);
+  io.out(
+    `\nTo install the missing requirements${on === '' ? '' : ' on the lab host'}, run chaos doctor --fix${on}, or:\n`,
+  );
   for (const argv of commands) io.out(`  ${commandLine(argv)}${argv[0] === 'chaos' ? on : ''}\n`);
 }
 
@@ -161,11 +159,11 @@ function commandLine(argv: readonly string[]): string {
 /** Runs each command until one fails; true when there was any. */
 function repair(commands: readonly (readonly string[])[], io: Io): boolean {
   for (const argv of commands) {
-    io.err(`runs: ${commandLine(argv)}\n`);
+    io.err(`running: ${commandLine(argv)}\n`);
     const [program = '', ...rest] = ourselves(argv);
     const { status } = spawnSync(program, rest, { stdio: ['inherit', 2, 2] });
     if (status !== 0) {
-      io.err(`  failed (exit ${String(status)})\n`);
+      io.err(`  failed (exit code ${String(status)})\n`);
       break;
     }
   }

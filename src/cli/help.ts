@@ -1,16 +1,22 @@
-import type { Command, CommandGroup, OptionSpec, PositionalSpec } from './command.ts';
+import {
+  flagsOf,
+  type Command,
+  type CommandGroup,
+  type OptionSpec,
+  type PositionalSpec,
+} from './command.ts';
 import { commands } from './commands.ts';
 
 /** `chaos --help`: from the table alone, without loading a command or yargs. */
 export function overviewText(): string {
   return [
-    'chaos: what happens to real daemons when the network goes flaky but not down?',
+    'chaos: test how your network behaves when a link is flaky but not down',
     '',
     'Usage: chaos COMMAND [OPTIONS]',
     '',
     ...columns(commands.map(({ name, about }) => [name, about])),
     '',
-    'chaos COMMAND --help says more. Start with: chaos init && chaos run two-nodes.yml',
+    'Run chaos COMMAND --help for details. To get started: chaos init && chaos run two-nodes.yml',
     '',
   ].join('\n');
 }
@@ -33,7 +39,7 @@ export function commandText(path: string, command: Command): string {
     optionUsage(name, spec),
     optionAbout(spec),
   ]);
-  options.push(['--help', 'show this']);
+  options.push(['--help', 'show this help']);
   const rest = command.rest === undefined ? '' : ` -- ${command.rest}`;
   const usage = ['chaos', path, '[OPTIONS]', ...command.positionals.map(positionalUsage)].join(' ');
   const lines = [command.about, '', `Usage: ${usage}${rest}`];
@@ -51,7 +57,7 @@ export function commandText(path: string, command: Command): string {
 }
 
 function optionUsage(name: string, spec: OptionSpec): string {
-  const flag = name.length === 1 ? `-${name}` : `--${name}`;
+  const flag = flagsOf(name, spec).join(', ');
   return spec.type === 'boolean' ? flag : `${flag} ${spec.value ?? 'VALUE'}`;
 }
 

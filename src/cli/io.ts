@@ -37,8 +37,8 @@ function workingDirectory(): string {
   try {
     return process.cwd();
   } catch (error) {
-    throw new ChaosError('cannot-run-here', 'the working directory does not exist any more', {
-      hint: 'cd to one that does',
+    throw new ChaosError('cannot-run-here', 'the working directory no longer exists', {
+      hint: 'change to an existing directory',
       cause: error,
     });
   }

@@ -4,7 +4,7 @@ import type { EmbeddedKernel } from '../kernel/find-kernel.ts';
 export function kernelText(kernel: EmbeddedKernel): string {
   const abilities = [
     kernel.source,
-    kernel.warp ? 'clocks real and warp' : 'clock real only',
+    kernel.warp ? 'real time and warp clock' : 'real time only',
     kernel.seccomp ? 'seccomp' : 'ptrace',
   ];
   return `embedded kernel ${kernel.version} (${abilities.join(', ')}): ${kernel.path}`;

@@ -11,7 +11,7 @@ const schema = z.object({
   // ssh would take it for an option, or give it to the shell of a ProxyCommand
   on: z
     .string()
-    .regex(/^(?!-|.*@-)[\p{L}\d_.@:%+/\\[\]-]+$/u, '[USER@]HOST[:PORT] is expected')
+    .regex(/^(?!-|.*@-)[\p{L}\d_.@:%+/\\[\]-]+$/u, 'expected [USER@]HOST[:PORT]')
     .optional(),
   install: z.boolean().optional(),
   detach: z.boolean().optional(),
@@ -30,7 +30,9 @@ export function readLabHostOptions(
   if (name === undefined) {
     const [option] = Object.keys(given);
     if (option === undefined) return undefined;
-    throw new ChaosError('usage', `--${option} is for a lab host`, { hint: '--on USER@HOST' });
+    throw new ChaosError('usage', `--${option} requires a lab host`, {
+      hint: 'add --on USER@HOST',
+    });
   }
   const {
     install = false,

@@ -28,7 +28,7 @@ async function main(argv: readonly string[]): Promise<number> {
   // said at once, and not by whatever would miss it first
   resolve(io.cwd);
   if (!canOpenFiles()) {
-    io.err('chaos: too many files are open\n  hint: raise the limit: ulimit -n 4096\n');
+    io.err('chaos: too many open files\n  hint: increase the limit: ulimit -n 4096\n');
     return CANNOT_RUN_HERE;
   }
   const { dispatch } = await import('./dispatch.ts');
@@ -69,7 +69,7 @@ function end(code: number): void {
       process.kill(process.pid, 'SIGHUP');
     } else if (unwritten === undefined) process.exit(code);
     else {
-      process.stderr.write(`chaos: the output is not whole: ${unwritten.message}\n`, () =>
+      process.stderr.write(`chaos: the output is incomplete: ${unwritten.message}\n`, () =>
         process.exit(CANNOT_RUN_HERE),
       );
     }

@@ -2,7 +2,7 @@ import yargs from 'yargs';
 import type { z } from 'zod';
 import { ChaosError } from '../errors.ts';
 import { nearName } from '../scenario/near-name.ts';
-import type { Command, OptionSpec } from './command.ts';
+import { flagOf, type Command, type OptionSpec } from './command.ts';
 import { topologyOptionHint } from './containerlab-hints.ts';
 
 /**
@@ -54,6 +54,17 @@ function readOptions(command: Command, argv: readonly string[]): Given {
   const names = Object.keys(command.options);
   const kinds = (type: OptionSpec['type']): string[] =>
     names.filter((name) => command.options[name]?.type === type);
+  const shorts = new Map(
+    Object.entries(command.options).flatMap(([name, { short }]) =>
+      short === undefined ? [] : [[name, short] as const],
+    ),
+  );
+  // yargs accepts `-` (standard output) as a value only after a one-letter option.
+  const words = argv.map((word, at) => {
+    const short =
+      word.startsWith('--') && argv[at + 1] === '-' ? shorts.get(word.slice(2)) : undefined;
+    return short === undefined ? word : flagOf(short);
+  });
   // a list takes one value per flag: `--set a=1 file.yml` must not swallow the file
   const parser = yargs()
     .parserConfiguration({
@@ -69,22 +80,20 @@ function readOptions(command: Command, argv: readonly string[]): Given {
     .exitProcess(false)
     .help(false)
     .version(false)
+    .alias(Object.fromEntries(shorts))
     .string(kinds('string'))
     .boolean(kinds('boolean'))
     .array(kinds('list'))
     .string(kinds('list'))
     .fail((message: string | null, error: Error | undefined) => {
-      throw new ChaosError(
-        'usage',
-        message ?? error?.message ?? 'the arguments are not understood',
-      );
+      throw new ChaosError('usage', message ?? error?.message ?? 'invalid arguments');
     });
-  const given = parser.parseSync([...argv]) as Given;
+  const given = parser.parseSync(words) as Given;
   for (const name of Object.keys(given)) {
     if (name === '_' || name === '$0' || names.includes(name)) continue;
-    const flag = name.length === 1 ? `-${name}` : `--${name}`;
+    const flag = flagOf(name);
     const near = nearName(name, names);
-    const typo = near === undefined ? undefined : `did you mean --${near}?`;
+    const typo = near === undefined ? undefined : `did you mean ${flagOf(near)}?`;
     throw new ChaosError('usage', `unknown option ${flag}`, {
       hint: topologyOptionHint(flag, command) ?? typo,
     });
@@ -93,7 +102,7 @@ function readOptions(command: Command, argv: readonly string[]): Given {
 }
 
 function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
-  const flag = name.length === 1 ? `-${name}` : `--${name}`;
+  const flag = flagOf(name);
   if (spec.type !== 'list' && Array.isArray(value)) {
     throw new ChaosError('usage', `${flag} is given more than once`);
   }
@@ -146,5 +155,5 @@ function notAChoice(what: string, given: string, choices: readonly string[]): Ch
 function refuse(error: z.ZodError): ChaosError {
   const [first] = error.issues;
   const name = String(first?.path[0] ?? '');
-  return new ChaosError('usage', `--${name}: ${first?.message ?? 'not understood'}`);
+  return new ChaosError('usage', `${flagOf(name)}: ${first?.message ?? 'invalid value'}`);
 }

@@ -19,14 +19,14 @@ export function runSetOf(text: string): RunSet {
   const runs = withoutReplays(found.data.runs);
   const nights = nightsOf(runs, notRun);
   if (nights.length === 0) {
-    throw new ChaosError('usage', `there is no run in ${directory}`, {
-      hint: 'name a run directory, or a directory of them',
+    throw new ChaosError('usage', `there are no runs in ${directory}`, {
+      hint: 'give a run directory, or a directory of runs',
     });
   }
   const selected = night === undefined ? nights : chosen(nights, night);
   if (selected.length === 0) {
-    throw new ChaosError('usage', `${directory} has no night '${night ?? ''}'`, {
-      hint: `last, previous, earlier, or one of ${nights
+    throw new ChaosError('usage', `${directory} has no batch '${night ?? ''}'`, {
+      hint: `after the @, use last, previous, earlier, or one of ${nights
         .slice(-5)
         .map(({ at }) => at.slice(0, 16))
         .join(', ')}`,
@@ -83,5 +83,5 @@ function chosen(nights: readonly Night[], name: string): readonly Night[] {
 export function toleranceOf(text: string): number {
   const [, percent] = /^(\d+(?:\.\d+)?)\s*%$/.exec(text.trim()) ?? [];
   if (percent !== undefined) return Number(percent) / 100;
-  throw new ChaosError('usage', `--tolerance takes a percentage such as 10%, not '${text}'`);
+  throw new ChaosError('usage', `--tolerance: expected a percentage such as 10%, not '${text}'`);
 }

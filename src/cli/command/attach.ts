@@ -20,23 +20,28 @@ import { prepareJunit } from '../run/tell-outcomes.ts';
 
 const schema = z.intersection(
   settingsSchema,
-  z.object({ id: z.string().optional(), on: z.string({ error: 'the lab host is missing' }) }),
+  z.object({ id: z.string().optional(), on: z.string({ error: 'a lab host is required' }) }),
 );
 
 export const command: Command = defineCommand({
   name: 'attach',
-  about: 'come back to runs that were detached on a lab host, and fetch them',
+  about: 'reconnect to detached runs on a lab host and download their results',
   positionals: [
     {
       name: 'id',
-      about: 'as chaos run --detach has printed it (default: the only one)',
+      about: 'the job ID that chaos run --detach printed (default: the only job)',
       required: false,
     },
   ],
   options: Object.fromEntries(
     [...RESULT_OPTIONS, 'quiet'].map((name) => [name, runOptions[name]!]),
   ),
-  examples: [['chaos attach --on user@labhost', 'progress, reports and exit code of chaos run']],
+  examples: [
+    [
+      'chaos attach --on user@labhost',
+      'get the progress, reports and exit code of the detached runs',
+    ],
+  ],
   schema,
   onLabHost: 'parts',
   prepare(settings, io) {
@@ -72,7 +77,7 @@ async function attach(
   using _keys = listenToKeys(connection, id);
   if (!settings.quiet) {
     io.err(
-      `${id}: ${countText(cells.length, 'run')} on ${connection.name}. Ctrl-C ends it, Ctrl-\\ lets it go on\n`,
+      `${id}: ${countText(cells.length, 'run')} on ${connection.name}. Ctrl-C stops the job, Ctrl-\\ detaches again\n`,
     );
   }
   try {
@@ -83,11 +88,13 @@ async function attach(
     );
     // the verdict stands, whatever becomes of the connection now
     const isForgotten = await connection.ask('forget', id).catch(() => false);
-    if (!isForgotten) io.err(`not all of it is fetched: ${again}\n`);
+    if (!isForgotten) io.err(`some results were not downloaded. To get them: ${again}\n`);
     return code;
   } catch (error) {
     if (!(error instanceof ChaosError) || error !== connection.lost.reason) throw error;
-    throw new ChaosError(error.code, error.message, { hint: `it is still there: ${again}` });
+    throw new ChaosError(error.code, error.message, {
+      hint: `the job is still on the lab host. To reconnect: ${again}`,
+    });
   }
 }
 
@@ -98,7 +105,7 @@ function listenToKeys(connection: Connection, id: string): Disposable {
   const send = (): void => void connection.ask('stop', id).catch(() => undefined);
   const forwarded = connection.forward(interrupts, { send });
   const stop = (): void => interrupts.interrupt('SIGINT');
-  const leave = (): void => connection.hangUp(new ChaosError('interrupted', `left ${id}`));
+  const leave = (): void => connection.hangUp(new ChaosError('interrupted', `detached from ${id}`));
   const handlers = Object.entries({ SIGINT: stop, SIGQUIT: leave, SIGHUP: leave, SIGTERM: leave });
   for (const [signal, handler] of handlers) process.on(signal, handler);
   return {

@@ -17,14 +17,14 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'check',
-  about: 'give the verdict of an old run again, from its files alone; writes nothing',
+  about: 'evaluate a stored run again and print the result, without writing any files',
   positionals: [{ name: 'run', about: 'a run directory', required: true, many: true, file: true }],
   options: {
-    json: { type: 'boolean', about: 'report.json on standard output' },
-    verbose: { type: 'boolean', about: 'margins, measures and doses as well' },
-    'allow-inconclusive': { type: 'boolean', about: 'exit 0 when inconclusive' },
+    json: { type: 'boolean', about: 'print report.json to standard output' },
+    verbose: { type: 'boolean', about: 'also print margins, measures and fault verification' },
+    'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
   },
-  examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'the same verdict again']],
+  examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'print the result of this run']],
   schema,
   run(args, io) {
     const codes = args.run.map((directory, i) => {

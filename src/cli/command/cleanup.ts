@@ -10,10 +10,9 @@ const schema = z.object({ 'dry-run': z.boolean().default(false) });
 
 export const command: Command = defineCommand({
   name: 'cleanup',
-  about:
-    'undo what killed runs did outside of sandboxes, and remove what they left: only what is ours',
+  about: 'undo the changes that killed runs made outside their sandboxes, and remove their files',
   positionals: [],
-  options: { 'dry-run': { type: 'boolean', about: 'only say what would be done' } },
+  options: { 'dry-run': { type: 'boolean', about: 'print the actions without performing them' } },
   examples: [],
   schema,
   onLabHost: 'whole',
@@ -34,7 +33,7 @@ export const command: Command = defineCommand({
     for (const path of archives) io.out(`${dryRun ? 'would remove' : 'removed'} ${path}\n`);
     if (stale.length + runs.length + archives.length === 0) {
       io.out(
-        'nothing of ours is left: sandboxes take namespaces, interfaces and processes with them\n',
+        'nothing to clean up: namespaces, interfaces and processes are removed with their sandbox\n',
       );
     }
     return failures.length === 0 ? EXIT.pass : EXIT.notClean;

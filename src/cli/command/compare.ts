@@ -28,32 +28,41 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'compare',
-  about: 'say what moved more than chance from some runs to others',
+  about: 'compare two sets of runs and report significant changes',
   positionals: [
     {
       name: 'before',
-      about: 'a run directory, or one of runs; @last, @previous or @2026-12-20 after it: a night',
+      about:
+        'a run directory or a directory of runs; add @last, @previous or @2026-12-20 to select a batch',
       required: true,
       file: true,
     },
-    { name: 'after', about: 'the same', required: false, file: true },
+    {
+      name: 'after',
+      about: 'the runs to compare with BEFORE, in the same form',
+      required: false,
+      file: true,
+    },
   ],
   options: {
     tolerance: {
       type: 'string',
       value: '10%',
-      about: 'measures that move by less stay where they are',
+      about: 'treat smaller changes in a measure as unchanged (default: 10%)',
     },
-    json: { type: 'boolean', about: 'the whole comparison as JSON on standard output' },
-    html: { type: 'string', value: 'FILE', about: 'a page with both side by side, too' },
+    json: { type: 'boolean', about: 'print the full comparison as JSON' },
+    html: { type: 'string', value: 'FILE', about: 'also write a side-by-side HTML page' },
     verbose: {
       type: 'boolean',
-      about: 'also show unchanged figures, and a diff of the changed files',
+      about: 'also show unchanged values, and a diff of the changed files',
     },
   },
   examples: [
-    ['chaos compare reports', 'the last night with the one before'],
-    ['chaos compare reports@2026-12-01 reports@last', 'two nights'],
+    ['chaos compare reports', 'compare the last two batches (a batch is the runs of one command)'],
+    [
+      'chaos compare reports@2026-12-01 reports@last',
+      'compare the runs of one day with the last batch',
+    ],
   ],
   schema,
   run(args, io) {
@@ -116,9 +125,13 @@ interface Compared {
 function writePage(file: string, { comparison, before, after }: Compared): void {
   const assets = pageAssets('history/comparison-page');
   if (assets === undefined) {
-    throw new ChaosError('cannot-run-here', 'pages need a build of chaos', {
-      hint: 'npm run build',
-    });
+    throw new ChaosError(
+      'cannot-run-here',
+      'cannot write the HTML page: chaos has not been built',
+      {
+        hint: 'npm run build',
+      },
+    );
   }
   const from = dirname(resolve(file));
   const placed = (name: string): ComparedPlace => ({

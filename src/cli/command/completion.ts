@@ -8,12 +8,15 @@ const schema = z.object({ shell: z.enum(SHELLS) });
 export const completionCommand = (commands: () => readonly CommandEntry[]): Command =>
   defineCommand({
     name: 'completion',
-    about: 'print a completion script',
-    positionals: [{ name: 'shell', about: 'the shell', required: true, choices: SHELLS }],
+    about: 'print a shell completion script',
+    positionals: [{ name: 'shell', about: 'your shell', required: true, choices: SHELLS }],
     options: {},
     examples: [
-      ['source <(chaos completion bash)', 'for this shell'],
-      ['chaos completion fish > ~/.config/fish/completions/chaos.fish', 'for every fish to come'],
+      ['source <(chaos completion bash)', 'enable completion in the current shell'],
+      [
+        'chaos completion fish > ~/.config/fish/completions/chaos.fish',
+        'enable completion permanently in fish',
+      ],
     ],
     schema,
     async run({ shell }, io) {

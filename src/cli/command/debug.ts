@@ -18,7 +18,7 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'debug',
-  about: 'replay a run up to a moment, and open a shell in a node with the faults still active',
+  about: 'replay a run up to a given time, and open a shell in a node with the faults still active',
   positionals: [
     {
       name: 'run',
@@ -32,13 +32,16 @@ export const command: Command = defineCommand({
     at: {
       type: 'string',
       value: 'TIME|STEP',
-      about: 'a time since ready, or a step (default: the first violation)',
+      about: 'where to stop: a time after ready, or a step (default: the first violation)',
     },
   },
   rest: '[COMMAND [ARGUMENTS]]',
   examples: [
-    ['chaos debug reports/fw', 'a shell at the first violation'],
-    ['chaos debug reports/fw fw-b --at deaf', 'a shell in fw-b while the step is active'],
+    ['chaos debug reports/fw', 'open a shell at the first violation'],
+    [
+      'chaos debug reports/fw fw-b --at deaf',
+      'open a shell in fw-b while the step "deaf" is active',
+    ],
     [
       'chaos debug reports/fw fw-a --at 41s -- ip route',
       'run one command and return its exit code',
@@ -48,7 +51,7 @@ export const command: Command = defineCommand({
   async run({ run, node: askedNode, at, rest }, io) {
     const directory = findRun(run);
     if (at === undefined && rest.includes('--at')) {
-      io.err('note: --at follows the command for the node, so it is passed to that command.\n');
+      io.err('note: --at comes after the command, so it is passed to that command\n');
     }
     const target = await readDebugTarget(directory, at);
     const { plan, repeats } = target.again;

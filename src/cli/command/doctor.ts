@@ -18,11 +18,11 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'doctor',
-  about: 'try what a run needs on this machine, and say how to get what is missing',
+  about: 'check that this machine can run labs, and show how to install missing requirements',
   positionals: [
     {
       name: 'file',
-      about: 'scenarios: only what these need',
+      about: 'check only the requirements of these scenarios',
       required: false,
       many: true,
       file: true,
@@ -32,13 +32,15 @@ export const command: Command = defineCommand({
     driver: {
       type: 'string',
       value: 'NAME',
-      about: 'what makes labs real: containerlab needs more',
+      about: 'the lab driver to check; containerlab has more requirements',
       choices: ['netns', 'containerlab'],
     },
-    fix: { type: 'boolean', about: 'run the commands that fix what is missing (says each first)' },
-    json: { type: 'boolean', about: 'as JSON' },
+    fix: { type: 'boolean', about: 'print and run the commands that install missing requirements' },
+    json: { type: 'boolean', about: 'print the result as JSON' },
   },
-  examples: [['chaos doctor --fix scenarios/flaky-wan.yml', 'get what this scenario needs']],
+  examples: [
+    ['chaos doctor --fix scenarios/flaky-wan.yml', 'install the requirements of this scenario'],
+  ],
   schema,
   onLabHost: 'parts',
   async run({ file, driver, fix, json }, io, host) {

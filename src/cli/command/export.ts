@@ -17,13 +17,13 @@ export const command: Command = defineCommand({
     out: {
       type: 'string',
       value: 'FILE',
-      about: 'the archive (default: RUN.chaos.tar.gz in the current directory)',
+      about: 'the archive to write (default: RUN.chaos.tar.gz in the current directory)',
     },
   },
   examples: [
     [
       'chaos export reports/20261121-120000-flaky-wan-1 --out bug.tar.gz',
-      'later, on any machine: chaos replay bug.tar.gz --trust',
+      'to replay it on any machine: chaos replay bug.tar.gz --trust',
     ],
   ],
   schema,
@@ -33,10 +33,10 @@ export const command: Command = defineCommand({
     try {
       const { digest, bytes, sha256 } = await exportRun(run, file, callerOf(io, signals));
       const lines = [
-        `archive  ${file} (${megabytes(bytes)})`,
-        `sha256   ${sha256}`,
-        `digest   ${digest}`,
-        `replay   ${commandText(['chaos', 'replay', file, '--trust'])}`,
+        `archive   ${file} (${megabytes(bytes)})`,
+        `sha256    ${sha256}`,
+        `checksum  ${digest}`,
+        `replay    ${commandText(['chaos', 'replay', file, '--trust'])}`,
         '',
         "The archive contains the run's secrets: node environments, bound files and logs. Only you can read it (mode 0600).",
       ];

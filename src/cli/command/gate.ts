@@ -16,29 +16,35 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'gate',
-  about:
-    'for CI: exit 0 when nothing is worse than a baseline, 1 when something is, 2 when nobody can say',
+  about: 'check runs for regressions in CI (exit code 0: none, 1: regression, 2: inconclusive)',
   positionals: [
     { name: 'runs', about: 'a run directory, or a directory of runs', required: true, file: true },
   ],
   options: {
-    baseline: { type: 'string', value: 'RUNS', about: 'what they must not be worse than' },
-    tolerance: { type: 'string', value: '10%', about: 'measures may get worse by less' },
-    'allow-inconclusive': { type: 'boolean', about: 'exit 0 when nobody can say' },
-    json: { type: 'boolean', about: 'what was found as JSON on standard output' },
+    baseline: { type: 'string', value: 'RUNS', about: 'the runs to compare against (required)' },
+    tolerance: {
+      type: 'string',
+      value: '10%',
+      about: 'accept smaller regressions in a measure (default: 10%)',
+    },
+    'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
+    json: { type: 'boolean', about: 'print the findings as JSON' },
   },
   examples: [
-    ['chaos gate reports@last --baseline reports@earlier', 'the last night with all before it'],
+    [
+      'chaos gate reports@last --baseline reports@earlier',
+      'compare the last batch with all earlier batches',
+    ],
     [
       'chaos gate reports@last --baseline runs-of-the-release',
-      'the last night with a fixed baseline',
+      'compare the last batch with a fixed baseline',
     ],
   ],
   schema,
   run(args, io) {
     if (args.baseline === undefined) {
       throw new ChaosError('usage', 'gate needs --baseline RUNS', {
-        hint: `chaos gate ${args.runs} --baseline runs-of-a-good-night`,
+        hint: `chaos gate ${args.runs} --baseline known-good-runs`,
       });
     }
     const tolerance = toleranceOf(args.tolerance);

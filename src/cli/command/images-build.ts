@@ -13,11 +13,11 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'build',
-  about: 'build images of ours from Debian packages, where they are not there yet',
+  about: 'build the built-in images from Debian packages, unless they already exist',
   positionals: [
     {
       name: 'names',
-      about: 'which ones (default: all)',
+      about: 'the images to build (default: all)',
       required: false,
       many: true,
       choices: NAMES,
@@ -27,13 +27,16 @@ export const command: Command = defineCommand({
     release: {
       type: 'string',
       value: 'RELEASE',
-      about: `the Debian release whose packages they are made of (default: ${DEFAULT_RELEASE})`,
+      about: `the Debian release to take packages from (default: ${DEFAULT_RELEASE})`,
       choices: RELEASES,
     },
   },
   examples: [
-    ['sudo chaos images build', 'for every user of the machine'],
-    ['chaos images build frr --release trixie', 'FRRouting 10 beside the 8 of bookworm'],
+    ['sudo chaos images build', 'build the images for all users of this machine'],
+    [
+      'chaos images build frr --release trixie',
+      'build FRRouting 10, and keep FRRouting 8 from bookworm',
+    ],
   ],
   schema,
   onLabHost: 'whole',

@@ -6,19 +6,22 @@ const schema = z.object({ file: z.string(), names: z.array(z.string()).optional(
 
 export const command: Command = defineCommand({
   name: 'export',
-  about: 'write images into one archive, for a machine without a network or the cache of a CI',
+  about: 'write images to one archive, for an offline machine or a CI cache',
   positionals: [
     {
       name: 'file',
-      about: 'a tar archive, compressed as its name says: images.tar.gz, images.tar.zst',
+      about: 'the tar archive to write; the extension selects the compression (.tar.gz, .tar.zst)',
       required: true,
       file: true,
     },
-    { name: 'names', about: 'which ones (default: all)', required: false, many: true },
+    { name: 'names', about: 'the images to export (default: all)', required: false, many: true },
   ],
   options: {},
   examples: [
-    ['chaos images export images.tar.gz frr frr@trixie', 'both, with what they share once'],
+    [
+      'chaos images export images.tar.gz frr frr@trixie',
+      'export two images; shared layers are stored once',
+    ],
   ],
   schema,
   async run({ file, names = [] }, io) {

@@ -6,11 +6,12 @@ const schema = z.object({ file: z.string(), as: z.string().min(1).optional() });
 
 export const command: Command = defineCommand({
   name: 'import',
-  about: 'take images from an archive of `chaos images export` or `docker save`, or an OCI layout',
+  about:
+    'import images from a `chaos images export` or `docker save` archive, or from an OCI layout',
   positionals: [
     {
       name: 'file',
-      about: 'the archive, or the directory of a layout',
+      about: 'an archive, or an OCI layout directory',
       required: true,
       file: true,
     },
@@ -19,12 +20,15 @@ export const command: Command = defineCommand({
     as: {
       type: 'string',
       value: 'NAME',
-      about: 'how a single image of other people is called here (default: as it is called there)',
+      about: 'the local name for a single third-party image (default: its name in the archive)',
     },
   },
   examples: [
-    ['chaos images import images.tar.gz', "a colleague's, without a network"],
-    ['chaos images import router.tar --as acme/router:7', 'of docker save'],
+    ['chaos images import images.tar.gz', 'import exported images on an offline machine'],
+    [
+      'chaos images import router.tar --as acme/router:7',
+      'import and rename the output of docker save',
+    ],
   ],
   schema,
   async run({ file, as }, io) {

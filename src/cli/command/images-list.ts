@@ -7,9 +7,9 @@ const schema = z.object({ json: z.boolean().default(false) });
 
 export const command: Command = defineCommand({
   name: 'list',
-  about: 'list the images that are here, with their versions and layers',
+  about: 'list the installed images with their digests and package versions',
   positionals: [],
-  options: { json: { type: 'boolean', about: 'as JSON' } },
+  options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
   schema,
   onLabHost: 'whole',
@@ -20,7 +20,7 @@ export const command: Command = defineCommand({
       const list = trees.map(({ tree, store }) => ({ ...tree, store }));
       io.out(`${JSON.stringify(list, null, 2)}\n`);
     } else if (trees.length === 0) {
-      io.err('no image is here (chaos images build)\n');
+      io.err('no images are installed. To build them: chaos images build\n');
     } else {
       const rows = trees.map(({ tree, store }) => {
         const versions = Object.entries(tree.packages).map(

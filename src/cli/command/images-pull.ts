@@ -6,20 +6,23 @@ const schema = z.object({ references: z.array(z.string()).min(1) });
 
 export const command: Command = defineCommand({
   name: 'pull',
-  about: 'fetch images of other people, which nodes then run as they are',
+  about: 'download third-party images, which nodes then run unmodified',
   positionals: [
     {
       name: 'references',
       about:
-        "as `image:` of a lab has it, from its registry; docker-daemon:NAME from the machine's Docker",
+        'a registry reference, as in `image:` of a lab, or docker-daemon:NAME for a local Docker image',
       required: true,
       many: true,
     },
   ],
   options: {},
   examples: [
-    ['chaos images pull quay.io/frrouting/frr:10.2.1', 'needs skopeo and umoci'],
-    ['chaos images pull docker-daemon:acme/router:7', "from the machine's Docker"],
+    [
+      'chaos images pull quay.io/frrouting/frr:10.2.1',
+      'pull from a registry (needs skopeo and umoci)',
+    ],
+    ['chaos images pull docker-daemon:acme/router:7', 'copy from the local Docker daemon'],
   ],
   schema,
   onLabHost: 'whole',

@@ -6,10 +6,10 @@ const schema = z.object({ names: z.array(z.string()).min(1) });
 
 export const command: Command = defineCommand({
   name: 'remove',
-  about: 'remove images, and the layers that no other image stands on',
-  positionals: [{ name: 'names', about: 'which ones', required: true, many: true }],
+  about: 'remove images, and any layers that no other image uses',
+  positionals: [{ name: 'names', about: 'the images to remove', required: true, many: true }],
   options: {},
-  examples: [['chaos images remove frr@trixie', '']],
+  examples: [['chaos images remove frr@trixie', 'remove the trixie build of frr']],
   schema,
   onLabHost: 'whole',
   async run({ names }, io) {

@@ -20,7 +20,7 @@ const schema = z.object({ name: z.string().optional(), directory: z.string().opt
 
 export const command: Command = defineCommand({
   name: 'init',
-  about: 'write a small scenario to start from, or copy a bundled scenario with its lab',
+  about: 'write a starter scenario, or copy a bundled scenario with its lab',
   positionals: [
     {
       name: 'name',
@@ -28,12 +28,17 @@ export const command: Command = defineCommand({
       required: false,
       suggestions: () => [...bundledScenarios().keys()],
     },
-    { name: 'directory', about: 'where to write (default: here)', required: false, file: true },
+    {
+      name: 'directory',
+      about: 'the target directory (default: the current directory)',
+      required: false,
+      file: true,
+    },
   ],
   options: {},
   examples: [
-    ['chaos init && chaos run two-nodes.yml', 'the first run'],
-    ['chaos init scenarios', 'the same files, in the directory scenarios'],
+    ['chaos init && chaos run two-nodes.yml', 'write the starter scenario and run it'],
+    ['chaos init scenarios', 'write it to the directory scenarios'],
     ['chaos init flaky-wan', 'copy a bundled scenario (see chaos list scenarios)'],
     ['chaos init flaky-wan wan-tests', 'copy it into the directory wan-tests'],
   ],

@@ -9,7 +9,7 @@ import { fallbackText, kernelText } from '../kernel-text.ts';
 const schema = z.object({
   jobs: z
     .string()
-    .regex(/^[1-9]\d{0,2}$/, 'a number of compilers')
+    .regex(/^[1-9]\d{0,2}$/, 'expected a number from 1 to 999')
     .optional(),
   into: z.string().min(1).optional(),
   full: z.boolean().default(false),
@@ -18,13 +18,17 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'build',
-  about: 'build the embedded kernel once, which takes minutes; cached by digest',
+  about: 'build the embedded kernel (takes several minutes; the result is cached)',
   positionals: [],
   options: {
-    jobs: { type: 'string', value: 'N', about: 'compilers at once (default: one per core)' },
+    jobs: {
+      type: 'string',
+      value: 'N',
+      about: 'number of parallel compiler jobs (default: one per core)',
+    },
     full: {
       type: 'boolean',
-      about: 'the kernel that can run Docker as well, and BPF programs',
+      about: 'build the full kernel, which can also run Docker and BPF programs',
     },
     series: {
       type: 'string',
@@ -34,10 +38,12 @@ export const command: Command = defineCommand({
     into: {
       type: 'string',
       value: 'DIR',
-      about: 'build anew into DIR, with the source that it was made of: to publish it',
+      about: 'build from scratch into DIR and include the source, for publishing',
     },
   },
-  examples: [['chaos kernel build --series 6.12', 'to run on it, set CHAOS_KERNEL_SERIES=6.12']],
+  examples: [
+    ['chaos kernel build --series 6.12', 'to use this kernel, set CHAOS_KERNEL_SERIES=6.12'],
+  ],
   schema,
   onLabHost: 'whole',
   async run({ jobs, into, full, series: name }, io) {

@@ -7,11 +7,11 @@ const schema = z.object({ json: z.boolean().default(false), full: z.boolean().de
 
 export const command: Command = defineCommand({
   name: 'info',
-  about: 'say which embedded kernel would be used',
+  about: 'show which embedded kernel runs will use',
   positionals: [],
   options: {
-    json: { type: 'boolean', about: 'as JSON' },
-    full: { type: 'boolean', about: 'the one that can run Docker as well' },
+    json: { type: 'boolean', about: 'print the details as JSON' },
+    full: { type: 'boolean', about: 'show the full kernel, which can also run Docker' },
   },
   examples: [],
   schema,
@@ -21,7 +21,7 @@ export const command: Command = defineCommand({
     const { buildHint, findKernel } = await import('../../kernel/find-kernel.ts');
     const kernel = await findKernel(config);
     if (kernel === undefined) {
-      throw new ChaosError('cannot-run-here', 'there is no embedded kernel here', {
+      throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
         hint: buildHint(config),
       });
     }

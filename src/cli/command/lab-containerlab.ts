@@ -5,11 +5,14 @@ const schema = z.object({});
 
 export const command: Command = defineCommand({
   name: 'containerlab',
-  about: 'build the stock containerlab once (needs Go 1.26), and say where it is; cached by digest',
+  about: 'build unmodified containerlab (needs Go 1.26; the result is cached) and print its path',
   positionals: [],
   options: {},
   examples: [
-    ['$(chaos lab containerlab) validate -t LAB.clab.yml', 'what containerlab says of a lab'],
+    [
+      '$(chaos lab containerlab) validate -t LAB.clab.yml',
+      'validate a lab with containerlab itself',
+    ],
   ],
   schema,
   onLabHost: 'whole',

@@ -19,8 +19,10 @@ const schema = z.object({ lab: z.string().optional() });
 
 export const command: Command = defineCommand({
   name: 'down',
-  about: 'end a lab that runs in the background',
-  positionals: [{ name: 'lab', about: 'its name (default: the only one)', required: false }],
+  about: 'stop a lab that is running in the background',
+  positionals: [
+    { name: 'lab', about: 'the lab name (default: the only running lab)', required: false },
+  ],
   options: {},
   examples: [],
   schema,
@@ -34,14 +36,14 @@ export const command: Command = defineCommand({
       conversation.send({ type: 'down' });
     } else if (lab.pid !== null) process.kill(lab.pid, 'SIGTERM');
     else {
-      throw new ChaosError('cannot-run-here', `${lab.name} is still coming up`, {
-        hint: `chaos lab down ${lab.name}, in a moment`,
+      throw new ChaosError('cannot-run-here', `${lab.name} is still starting`, {
+        hint: `try again in a moment: chaos lab down ${lab.name}`,
       });
     }
     const until = performance.now() + PATIENCE_MS;
     while (heldLabs(io.env).some((held) => held.name === lab.name && held.isHeld)) {
       if (performance.now() > until) {
-        throw new ChaosError('lab-failed', `the lab ${lab.name} does not end`, {
+        throw new ChaosError('lab-failed', `timed out waiting for the lab ${lab.name} to stop`, {
           hint: `kill ${lab.pid?.toString() ?? ''}`,
         });
       }
@@ -55,11 +57,15 @@ export const command: Command = defineCommand({
 /** Of a lab that did not come up, or whose holder is dead, there are its logs; what its containers left is in its journal. */
 function removeGone({ name, directory }: HeldLab, io: Io): boolean {
   if (deadRuns(io).some(({ run }) => run.runDirectory === directory)) {
-    throw new ChaosError('cannot-run-here', `${name} has died, and what it did is not undone`, {
-      hint: 'chaos cleanup',
-    });
+    throw new ChaosError(
+      'cannot-run-here',
+      `${name} has crashed, and its changes have not been undone`,
+      {
+        hint: 'chaos cleanup',
+      },
+    );
   }
   if (!removeStale(directory)) return false;
-  io.err(`${name} was not up any more; its logs are removed\n`);
+  io.err(`${name} was no longer running; removed its logs\n`);
   return true;
 }

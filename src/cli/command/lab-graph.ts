@@ -7,12 +7,14 @@ const schema = z.object({ file: z.string(), format: z.enum(GRAPH_FORMATS).defaul
 
 export const command: Command = defineCommand({
   name: 'graph',
-  about: 'print the topology of a lab file (or of the lab of a scenario)',
+  about: "print the topology of a lab file, or of a scenario's lab",
   positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
   options: {
-    format: { type: 'string', value: 'FORMAT', about: 'how', choices: GRAPH_FORMATS },
+    format: { type: 'string', value: 'FORMAT', about: 'the output format', choices: GRAPH_FORMATS },
   },
-  examples: [['chaos lab graph LAB.clab.yml --format dot | dot -Tsvg', 'a picture']],
+  examples: [
+    ['chaos lab graph LAB.clab.yml --format dot | dot -Tsvg', 'draw the topology with Graphviz'],
+  ],
   schema,
   async run({ file, format }, io) {
     const { topology } = await readLabOrScenario(file, io);

@@ -10,17 +10,17 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'images',
-  about: "make containers' images of ours from their file trees once (root); cached by digest",
+  about: 'build container images for --driver containerlab (needs root; the result is cached)',
   positionals: [
     {
       name: 'what',
-      about: 'build them, or say where they are',
+      about: 'build the images, or print their path',
       required: true,
       choices: ['build', 'path'],
     },
     {
       name: 'names',
-      about: `for labs of these (default: all but databases and clusters): ${Object.keys(images).join(', ')}, of a release: frr@trixie, or one of other people that is here`,
+      about: `the images that your lab uses (default: all except databases and clusters). Built-in images: ${Object.keys(images).join(', ')}. Also NAME@RELEASE, or a pulled or imported image`,
       required: false,
       many: true,
     },
@@ -29,15 +29,15 @@ export const command: Command = defineCommand({
     docker: {
       type: 'string',
       value: 'DOCKER',
-      about: "build: also into the machine's Docker, for labs there",
+      about: "with build: also load the images into the host's Docker daemon",
       choices: ['host'],
     },
   },
   examples: [
-    ['sudo chaos lab images build', 'once, for every user of the machine'],
-    ['sudo chaos lab images build etcd linux', 'for a lab of these'],
-    ['sudo chaos lab images build acme/web:1 frr@trixie', 'with one that was pulled or imported'],
-    ['sudo chaos lab images build --docker host', "and into the machine's Docker"],
+    ['sudo chaos lab images build', 'build the default images for all users of this machine'],
+    ['sudo chaos lab images build etcd linux', 'build for a lab that uses etcd and linux'],
+    ['sudo chaos lab images build acme/web:1 frr@trixie', 'include a pulled or imported image'],
+    ['sudo chaos lab images build --docker host', "also load them into the host's Docker daemon"],
   ],
   schema,
   onLabHost: 'whole',
@@ -53,7 +53,8 @@ export const command: Command = defineCommand({
     });
     if (docker === 'host') {
       const { loadIntoMachine } = await import('../../lab/containerlab/load-images.ts');
-      for (const name of await loadIntoMachine(process.env, built)) io.err(`in Docker: ${name}\n`);
+      for (const name of await loadIntoMachine(process.env, built))
+        io.err(`loaded into Docker: ${name}\n`);
     }
     io.out(`${built.disk}\n`);
     return 0;

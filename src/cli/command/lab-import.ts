@@ -13,7 +13,7 @@ const schema = z.object({ file: z.string(), to: z.string().optional() });
 export const command: Command = defineCommand({
   name: 'import',
   about:
-    'write a containerlab file (a template, the clab.yml of netlab) as a plain lab file, and say what is lost',
+    'convert a containerlab template or netlab output to a plain lab file, and list unsupported keys',
   positionals: [
     { name: 'file', about: 'a containerlab topology file', required: true, file: true },
   ],
@@ -21,20 +21,22 @@ export const command: Command = defineCommand({
     to: {
       type: 'string',
       value: 'FILE',
-      about: 'where to, beside the original (default: print it)',
+      about: 'the file to write, in the directory of the original (default: standard output)',
     },
   },
-  examples: [['chaos lab import clab.yml --to mine.clab.yml', 'what netlab create has rendered']],
+  examples: [
+    ['chaos lab import clab.yml --to mine.clab.yml', 'convert the output of netlab create'],
+  ],
   schema,
   run({ file, to }, io) {
     // relative paths in the file go on meaning what they mean
     if (to !== undefined && resolve(dirname(to)) !== resolve(dirname(file))) {
       throw new ChaosError('usage', `--to must name a file in ${resolve(dirname(file))}`, {
-        hint: 'what the lab binds is found from there',
+        hint: "the lab's bind paths are relative to that directory",
       });
     }
     if (to !== undefined && existsSync(to)) {
-      throw new ChaosError('usage', `${to} is there already; an import overwrites nothing`);
+      throw new ChaosError('usage', `${to} already exists, and import does not overwrite files`);
     }
     // with containers every image may be had, wherever it is now
     const { topology } = readLab(file, {}, 'containerlab');

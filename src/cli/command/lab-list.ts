@@ -13,9 +13,9 @@ const schema = z.object({ json: z.boolean().default(false) });
 
 export const command: Command = defineCommand({
   name: 'list',
-  about: 'list the labs that are up, with their nodes and addresses',
+  about: 'list the running labs with their nodes and addresses',
   positionals: [],
-  options: { json: { type: 'boolean', about: 'as JSON' } },
+  options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
   schema,
   onLabHost: 'whole',
@@ -26,7 +26,7 @@ export const command: Command = defineCommand({
       const list = labs.map(({ lab, nodes }) => ({ ...lab, description: lab.file, nodes }));
       io.out(jsonText(list));
     } else if (labs.length === 0) {
-      io.err('no lab is up\n');
+      io.err('no lab is running\n');
     } else {
       for (const { lab, nodes } of labs) sayLab(io, lab, nodes);
     }
@@ -44,11 +44,11 @@ async function nodesOf(lab: HeldLab): Promise<readonly LabNodeState[]> {
 }
 
 function stateOf(lab: HeldLab): string {
-  if (lab.isHeld) return existsSync(lab.socket) ? lab.file : `${lab.file} (coming up)`.trim();
-  const otherwise = lab.startedAt === '' ? 'it never came up' : 'it was killed';
+  if (lab.isHeld) return existsSync(lab.socket) ? lab.file : `${lab.file} (starting)`.trim();
+  const otherwise = lab.startedAt === '' ? 'it failed to start' : 'it was killed';
   const [why = ''] = (lab.failure ?? otherwise).split('\n');
   const logs = join(lab.directory, 'logs');
-  return `gone: ${why}\n  its logs are in ${logs}; chaos cleanup removes them`;
+  return `not running: ${why}\n  its logs are in ${logs}; chaos cleanup removes them`;
 }
 
 function sayLab(io: Io, lab: HeldLab, nodes: readonly LabNodeState[]): void {

@@ -8,16 +8,16 @@ const schema = z.object({ file: z.string() });
 
 export const command: Command = defineCommand({
   name: 'lock',
-  about: 'take the newest versions of the packages that a lab adds to its nodes, and lock them',
+  about: "update a lab's extra packages to their newest versions, and write its lock file",
   positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
   options: {},
-  examples: [['chaos lab lock LAB.clab.yml', 'writes LAB.clab.lock.json']],
+  examples: [['chaos lab lock LAB.clab.yml', 'write LAB.clab.lock.json']],
   schema,
   async run({ file }, io) {
     const { topology } = await readLabOrScenario(file, io);
     if (!topology.nodes.some(({ packages }) => packages !== undefined)) {
       throw new ChaosError('usage', `${topology.file} adds no packages to its nodes`, {
-        hint: 'config: {vars: {chaos: {packages: [haproxy]}}} of a node does',
+        hint: 'to add a package, set config: {vars: {chaos: {packages: [haproxy]}}} on a node',
       });
     }
     const [{ lockFileOf }, { withAddedPackages }, { treesOfNodes }] = await Promise.all([

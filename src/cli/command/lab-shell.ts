@@ -6,10 +6,12 @@ const schema = z.object({ node: z.string(), lab: z.string().optional() });
 
 export const command: Command = defineCommand({
   name: 'shell',
-  about: 'open a shell in a node of a lab that is up',
+  about: 'open a shell in a node of a running lab',
   positionals: [{ name: 'node', about: 'a node of the lab', required: true }],
-  options: { lab: { type: 'string', value: 'NAME', about: 'which lab (default: the only one)' } },
-  examples: [['chaos lab shell router-a', 'then: vtysh']],
+  options: {
+    lab: { type: 'string', value: 'NAME', about: 'the lab name (default: the only running lab)' },
+  },
+  examples: [['chaos lab shell router-a', 'open a shell in router-a, for example to run vtysh']],
   schema,
   onLabHost: 'parts',
   run({ node, lab }, io, host) {

@@ -33,7 +33,10 @@ const schema: z.ZodType<Args> = z.object({
   hold: z.boolean().default(false),
   name: z
     .string()
-    .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/, 'letters, digits and . _ - (at most 41)')
+    .regex(
+      /^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/,
+      'use only letters, digits and . _ - (at most 41 characters)',
+    )
     .optional(),
   image: z.array(assignment).default([]),
   driver: z.string().default('netns'),
@@ -43,15 +46,15 @@ const schema: z.ZodType<Args> = z.object({
 
 export const command: Command = defineCommand({
   name: 'up',
-  about: 'bring a lab up and hold it until Ctrl-C (-d: in the background)',
+  about: 'start a lab and keep it running until Ctrl-C, or in the background with -d',
   positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
   options: {
-    d: { type: 'boolean', about: 'in the background; ends with: chaos lab down' },
-    hold: { type: 'boolean', about: 'stay up when ready (this is what it does)' },
+    d: { type: 'boolean', about: 'run in the background; stop the lab with chaos lab down' },
+    hold: { type: 'boolean', about: 'stay in the foreground (the default)' },
     name: {
       type: 'string',
       value: 'NAME',
-      about: "its name for exec, shell, down (default: the lab's)",
+      about: 'the name to use with exec, shell and down (default: the name in the lab file)',
     },
     image: imageOption,
     driver: driverOption,
@@ -59,13 +62,13 @@ export const command: Command = defineCommand({
     kernel: kernelOption,
   },
   examples: [
-    ['chaos lab up -d flaky-wan.yml', 'the lab of a scenario; then: chaos lab list'],
-    ['chaos lab up --driver containerlab LAB.clab.yml', "as containers of the machine's Docker"],
+    ['chaos lab up -d flaky-wan.yml', "start a scenario's lab in the background"],
+    ['chaos lab up --driver containerlab LAB.clab.yml', 'run the nodes as Docker containers'],
   ],
   schema,
   onLabHost: 'parts',
   async prepare(args) {
-    if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold exclude each other');
+    if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold cannot be used together');
     await checkDriver(args);
   },
   async run({ file, d: isBackground, name, image, driver, docker, kernel }, io, host) {

@@ -19,15 +19,15 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'list',
-  about: 'list what there is, from the registries themselves',
+  about: 'list the available faults, observers, probes and other building blocks',
   positionals: [
-    { name: 'what', about: 'what', required: true, choices: LISTS },
-    { name: 'file', about: 'the scenario whose signals are listed', required: false, file: true },
+    { name: 'what', about: 'the category', required: true, choices: LISTS },
+    { name: 'file', about: 'the scenario (only for signals)', required: false, file: true },
   ],
-  options: { json: { type: 'boolean', about: 'as a JSON array of {name, description, ...}' } },
+  options: { json: { type: 'boolean', about: 'print a JSON array of {name, description, ...}' } },
   examples: [
-    ['chaos list faults', 'every kind of fault, with an example'],
-    ['chaos list signals flaky-wan.yml', 'what this scenario can measure and check'],
+    ['chaos list faults', 'list all fault types with examples'],
+    ['chaos list signals flaky-wan.yml', 'list the signals that checks and measures can use'],
   ],
   schema,
   async run({ what, file, json }, io) {
@@ -62,7 +62,10 @@ async function listItems(what: ListName, file: string | undefined, io: Io): Prom
         .map((scenario) => ({ ...scenario }));
     case 'signals':
       if (file === undefined) {
-        throw new ChaosError('usage', 'FILE is missing: the signals of which scenario?');
+        throw new ChaosError(
+          'usage',
+          'FILE is missing: the scenario whose signals you want to list',
+        );
       }
       return (await import('../list/signals.ts')).listSignalsOf(file, io);
     default:

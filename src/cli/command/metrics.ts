@@ -12,13 +12,20 @@ const schema = z.object({ runs: z.string(), out: z.string().optional() });
 
 export const command: Command = defineCommand({
   name: 'metrics',
-  about: 'the latest result of each scenario as OpenMetrics, for Prometheus and Grafana',
+  about: 'print the latest result of each scenario as OpenMetrics, for Prometheus and Grafana',
   positionals: [{ name: 'runs', about: 'a directory of runs', required: true, file: true }],
   options: {
-    out: { type: 'string', value: 'FILE', about: 'where, at once (default: standard output)' },
+    out: {
+      type: 'string',
+      value: 'FILE',
+      about: 'replace this file atomically (default: standard output)',
+    },
   },
   examples: [
-    ['chaos metrics reports --out /var/lib/node_exporter/chaos.prom', 'for its collector'],
+    [
+      'chaos metrics reports --out /var/lib/node_exporter/chaos.prom',
+      "write a file for node_exporter's textfile collector",
+    ],
   ],
   schema,
   run({ runs, out }, io) {
@@ -35,8 +42,8 @@ function historyOf(text: string): LiveHistory {
   const history = liveHistory(findHistory(directory));
   const { runs, notRun = [] } = history;
   if (runs.length + notRun.length === 0) {
-    throw new ChaosError('usage', `there is no run in ${directory}`, {
-      hint: 'name a run directory, or a directory of them',
+    throw new ChaosError('usage', `there are no runs in ${directory}`, {
+      hint: 'give a run directory, or a directory of runs',
     });
   }
   return night === undefined ? history : { ...history, ...runSetOf(text) };

@@ -24,9 +24,9 @@ export const command: Command = defineCommand({
   ],
   options: {},
   examples: [
-    ['chaos open', 'the latest run in the working directory'],
-    ['chaos open reports/index.html', 'the dashboard of all runs'],
-    ['BROWSER=firefox chaos open', 'in another browser than the default'],
+    ['chaos open', 'open the latest run in the working directory'],
+    ['chaos open reports/index.html', 'open the dashboard'],
+    ['BROWSER=firefox chaos open', 'use a specific browser'],
   ],
   schema,
   async run({ run }, io) {

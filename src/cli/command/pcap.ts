@@ -22,7 +22,7 @@ const AROUND_NS = 3e9;
 
 interface Args {
   readonly run: string;
-  readonly o?: string | undefined;
+  readonly out?: string | undefined;
   readonly link: readonly string[];
   readonly from?: string | undefined;
   readonly to?: string | undefined;
@@ -32,7 +32,7 @@ interface Args {
 
 const schema: z.ZodType<Args> = z.object({
   run: z.string(),
-  o: z.string().optional(),
+  out: z.string().optional(),
   link: z.array(z.string()).default([]),
   from: z.string().optional(),
   to: z.string().optional(),
@@ -42,32 +42,41 @@ const schema: z.ZodType<Args> = z.object({
 
 export const command: Command = defineCommand({
   name: 'pcap',
-  about: 'write the frames of a run for Wireshark, with what faults did to each',
+  about:
+    "write a run's packets to a pcapng file for Wireshark, annotated with the effect of each fault",
   positionals: [{ name: 'run', about: 'a run directory', required: true, file: true }],
   options: {
-    o: {
+    out: {
       type: 'string',
+      short: 'o',
       value: 'FILE',
-      about: 'where (default: frames.pcapng in the run directory; -: standard output)',
+      about: 'the output file, or - for standard output (default: RUN/frames.pcapng)',
     },
-    link: { type: 'list', value: 'LINK', about: 'only of this link, as the report names it' },
-    from: { type: 'string', value: 'TIME', about: 'from this time on, counted from ready: 4m50s' },
-    to: { type: 'string', value: 'TIME', about: 'up to this time' },
-    around: { type: 'string', value: 'NAME', about: 'only around this step, or a failed check' },
-    quiet: { type: 'boolean', about: 'no progress' },
+    link: { type: 'list', value: 'LINK', about: 'include only this link, named as in the report' },
+    from: { type: 'string', value: 'TIME', about: 'start at this time after ready, such as 4m50s' },
+    to: { type: 'string', value: 'TIME', about: 'stop at this time after ready' },
+    around: {
+      type: 'string',
+      value: 'NAME',
+      about: 'include only the time around this step or failed check',
+    },
+    quiet: { type: 'boolean', about: 'do not show progress' },
   },
   examples: [
-    ['chaos pcap fw', 'all frames of the run in fw'],
-    ['chaos pcap fw --link dci -o dci.pcapng', 'those of one link'],
-    ['chaos pcap fw -o - | tshark -r - -Y \'frame.comment contains "dropped by bursts"\'', ''],
+    ['chaos pcap fw', 'write all packets of the run in the directory fw'],
+    ['chaos pcap fw --link dci -o dci.pcapng', 'write the packets of one link'],
+    [
+      'chaos pcap fw -o - | tshark -r - -Y \'frame.comment contains "dropped by bursts"\'',
+      'show the packets that the step "bursts" dropped',
+    ],
   ],
   schema,
   async run(args: Args, io: Io) {
     const { run: directory } = args;
     const kept = readRunFile(directory);
     const asked = askedOf(args, kept);
-    const path = args.o ?? join(directory, 'frames.pcapng');
-    if (path !== '-') checkWritable('-o', path, 'frames.pcapng');
+    const path = args.out ?? join(directory, 'frames.pcapng');
+    if (path !== '-') checkWritable('--out', path, 'frames.pcapng');
     const code = exists(join(directory, FRAMES_FILE)) ? EXIT.pass : await replay(args, io);
     return code === EXIT.pass ? write(directory, asked, path, io) : code;
   },
@@ -79,14 +88,14 @@ function askedOf({ run, link, from, to, around }: Args, { plan }: RunFile): Pcap
     if (known.includes(id)) continue;
     const near = nearName(id, known);
     throw new ChaosError('usage', `--link: there is no link '${id}' in ${plan.topology.name}`, {
-      hint: near === undefined ? `its links: ${known.join(', ')}` : `did you mean ${near}?`,
+      hint: near === undefined ? `available links: ${known.join(', ')}` : `did you mean ${near}?`,
     });
   }
   if (around === undefined) {
     return { links: link, fromNs: timeOf(from, '--from'), toNs: timeOf(to, '--to') ?? Infinity };
   }
   if (from !== undefined || to !== undefined) {
-    throw new ChaosError('usage', '--around is instead of --from and --to');
+    throw new ChaosError('usage', '--around cannot be used with --from or --to');
   }
   return { links: link, ...spanAround(run, around) };
 }
@@ -98,11 +107,11 @@ function timeOf(text: string | undefined, option: string): number | undefined {
     const { dimension, value } = parseQuantity(rest);
     if (dimension === 'duration') return sign === '-' ? -value : value;
   } catch (cause) {
-    throw new ChaosError('usage', `${option}: a time is expected, as 4m50s, not '${text}'`, {
+    throw new ChaosError('usage', `${option}: expected a time such as 4m50s, not '${text}'`, {
       cause,
     });
   }
-  throw new ChaosError('usage', `${option}: a time is expected, as 4m50s, not '${text}'`);
+  throw new ChaosError('usage', `${option}: expected a time such as 4m50s, not '${text}'`);
 }
 
 /** Of a step all of it, of a check its first violation. */
@@ -121,10 +130,10 @@ function spanAround(directory: string, name: string): Pick<PcapAsked, 'fromNs' |
       name,
       all.map((each) => each.name),
     );
-    throw new ChaosError('usage', `--around: no step and no violated check is called '${name}'`, {
+    throw new ChaosError('usage', `--around: there is no step or failed check named '${name}'`, {
       hint:
         near === undefined
-          ? `there are: ${all.map((each) => each.name).join(', ')}`
+          ? `available: ${all.map((each) => each.name).join(', ')}`
           : `did you mean ${near}?`,
     });
   }
@@ -143,30 +152,30 @@ function write(directory: string, asked: PcapAsked, path: string, io: Io): numbe
   );
   // standard output may be the file itself
   const say = path === '-' ? io.err : io.out;
-  if (lost > 0) say(`${String(lost)} frames are missing: there was no room for them\n`);
-  if (!isWhole) say('the last frames are missing: the run was killed, or the disk was full\n');
+  if (lost > 0) say(`${String(lost)} packets are missing: the capture buffer was full\n`);
+  if (!isWhole) say('the last packets are missing: the run was killed, or the disk was full\n');
   for (const [what, count] of touched) say(`${String(count).padStart(9)}  ${what}\n`);
-  say(`${String(frames).padStart(9)}  frames in ${path === '-' ? 'all' : path}\n`);
+  say(`${String(frames).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
   return EXIT.pass;
 }
 
 /** The run has kept none: it is run again, and only if that is the same run these are its frames. */
-async function replay({ run: directory, o: path, quiet }: Args, io: Io): Promise<number> {
+async function replay({ run: directory, out: path, quiet }: Args, io: Io): Promise<number> {
   using signals = new ProcessSignals();
   const differences = await replayForFrames(directory, callerOf(io, signals), (prepared) => {
-    if (!quiet) io.err(`${directory} is run again for its frames\n`);
+    if (!quiet) io.err(`replaying ${directory} to capture its packets\n`);
     // standard output may be the file itself
     return startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });
   });
   if (signals.exitCode !== undefined) return signals.exitCode;
   if (differences.length > 0) {
     io.err(`${differences.join('\n')}\n`);
-    io.err(`no file was written: these are not the frames of ${directory}\n`);
+    io.err(`no file was written: the replay differs from ${directory}\n`);
     io.err(
-      `  hint: chaos replay ${directory} makes a run of this build, whose frames can be had\n`,
+      `  hint: create a run with this build (chaos replay ${directory}), then use chaos pcap on the new run\n`,
     );
     return EXIT.fail;
   }
-  if (!quiet) io.err('same bytes: these are its frames\n');
+  if (!quiet) io.err('the replay is identical, so these are the packets of the original run\n');
   return EXIT.pass;
 }

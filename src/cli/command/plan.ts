@@ -11,7 +11,7 @@ const schema = z.object({
   file: z.string(),
   seed: z
     .string()
-    .regex(/^\d{1,15}$/, 'a whole number is expected')
+    .regex(/^\d{1,15}$/, 'expected a whole number')
     .optional(),
   set: z.array(assignment).default([]),
   image: z.array(assignment).default([]),
@@ -21,16 +21,16 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'plan',
-  about: 'show the resolved timeline of a scenario: a dry run, nothing is started',
-  positionals: [{ name: 'file', about: 'the scenario', required: true, file: true }],
+  about: 'show the resolved timeline of a scenario without starting anything (a dry run)',
+  positionals: [{ name: 'file', about: 'a scenario', required: true, file: true }],
   options: {
-    seed: { type: 'string', value: 'N', about: 'the seed (default 1)' },
-    set: { type: 'list', value: 'NAME=VALUE', about: 'a parameter of the scenario' },
+    seed: { type: 'string', value: 'N', about: 'the random seed (default: 1)' },
+    set: { type: 'list', value: 'NAME=VALUE', about: 'set a scenario parameter' },
     image: imageOption,
     driver: driverOption,
-    json: { type: 'boolean', about: 'the plan as JSON, as run.json carries it' },
+    json: { type: 'boolean', about: 'print the plan as JSON, as it is stored in run.json' },
   },
-  examples: [['chaos plan flaky-wan.yml', 'what would happen, and when']],
+  examples: [['chaos plan flaky-wan.yml', 'show each step and its start time']],
   schema,
   onLabHost: 'parts',
   async run({ file, seed, set, image, driver, json }, io, host) {

@@ -44,16 +44,20 @@ export const command: Command = defineCommand({
     },
   ],
   options: {
-    out: { type: 'string', value: 'DIR', about: 'where the new run goes (default: reports/)' },
+    out: {
+      type: 'string',
+      value: 'DIR',
+      about: 'the directory for the new run (default: a new one in reports/)',
+    },
     trust: {
       type: 'boolean',
       about: "required for an archive: run the archive's programs with your privileges",
     },
-    quiet: { type: 'boolean', about: 'no progress' },
-    verbose: { type: 'boolean', about: 'the plan and changes of signals as well' },
+    quiet: { type: 'boolean', about: 'do not show progress' },
+    verbose: { type: 'boolean', about: 'also print the plan and signal changes' },
   },
   examples: [
-    ['chaos replay reports/20261121-120000-flaky-wan-1', 'exit 0: same bytes; 1: what differs'],
+    ['chaos replay reports/20261121-120000-flaky-wan-1', 'exit code 0: identical, 1: different'],
     ['chaos replay bug.tar.gz --trust', 'use the kernel, engine and images in the archive'],
   ],
   schema,
@@ -65,8 +69,8 @@ export const command: Command = defineCommand({
     const { run: directory, out, quiet, verbose } = args;
     if (isFile(directory)) {
       if (host === undefined) return replayExportedRun(directory, args, io);
-      throw new ChaosError('usage', 'An archive cannot be replayed with --on.', {
-        hint: 'Copy it to the lab host and replay it there.',
+      throw new ChaosError('usage', 'an archive cannot be replayed with --on', {
+        hint: 'copy it to the lab host and replay it there',
       });
     }
     const asked = readReplay(directory);
@@ -91,7 +95,7 @@ export const command: Command = defineCommand({
 /** The new run would empty the directory of the old one, and then be compared with itself. */
 function checkOut(run: string, out: string | undefined): void {
   if (out === undefined || !exists(out) || realpathSync(out) !== realpathSync(run)) return;
-  throw new ChaosError('usage', `--out: ${out} is the run that is to be repeated`, {
-    hint: 'name another directory',
+  throw new ChaosError('usage', `--out: ${out} would overwrite the run that you are replaying`, {
+    hint: 'choose another directory',
   });
 }

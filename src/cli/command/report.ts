@@ -17,33 +17,41 @@ function isOfRuns(directory: string): boolean {
 }
 
 function pageElsewhere(directory: string): ChaosError {
-  return new ChaosError('usage', `--out: the page of the runs in ${directory} lies beside them`, {
-    hint: `chaos report ${directory}`,
-  });
+  return new ChaosError(
+    'usage',
+    `--out cannot be used for a dashboard: it is always written to ${directory}`,
+    {
+      hint: `chaos report ${directory}`,
+    },
+  );
 }
 
 const schema = z.object({ run: z.array(z.string()), out: z.string().optional() });
 
 export const command: Command = defineCommand({
   name: 'report',
-  about: 'write the reports of an old run again, from its files alone',
+  about: 'regenerate the reports of a stored run, or the dashboard of a directory of runs',
   positionals: [
     {
       name: 'run',
-      about: 'a run directory, or one with runs in it: writes their index.html',
+      about: 'a run directory, or a directory of runs (writes its dashboard, index.html)',
       required: true,
       many: true,
       file: true,
     },
   ],
   options: {
-    out: { type: 'string', value: 'DIR', about: 'where (default: into the run directory)' },
+    out: {
+      type: 'string',
+      value: 'DIR',
+      about: 'the output directory (default: the run directory)',
+    },
   },
-  examples: [['chaos report reports', 'the page of all runs again']],
+  examples: [['chaos report reports', 'regenerate the dashboard']],
   schema,
   run({ run, out }, io) {
     if (out !== undefined && run.length > 1) {
-      throw new ChaosError('usage', '--out takes the reports of one run only');
+      throw new ChaosError('usage', '--out can only be used with a single run');
     }
     for (const directory of run) {
       if (!isFile(directory) && isOfRuns(directory)) {

@@ -29,10 +29,10 @@ export const command: Command = defineCommand({
   ],
   options: runOptions,
   examples: [
-    ['chaos run scenarios/flaky-wan.yml', 'the main example'],
-    ['chaos run scenarios/flaky-wan.yml --seeds 1..10', 'ten seeds, and a table'],
-    ['chaos run --tag nightly scenarios/ --junit out.xml', 'what CI does at night'],
-    ['chaos run flaky-wan.yml --on user@labhost', 'there, with the report here'],
+    ['chaos run scenarios/flaky-wan.yml', 'run one scenario'],
+    ['chaos run scenarios/flaky-wan.yml --seeds 1..10', 'run it with ten seeds and print a table'],
+    ['chaos run --tag nightly scenarios/ --junit out.xml', 'run all scenarios with a tag, for CI'],
+    ['chaos run flaky-wan.yml --on user@labhost', 'run on a lab host and download the report'],
   ],
   schema: settingsSchema,
   onLabHost: 'runs',
@@ -46,10 +46,13 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
   }
   await checkDriver(settings);
   if (settings.seed !== undefined && settings.seeds !== undefined) {
-    throw new ChaosError('usage', '--seed and --seeds exclude each other');
+    throw new ChaosError('usage', '--seed and --seeds cannot be used together');
   }
   if (settings['pause-at'] !== undefined && !process.stdin.isTTY) {
-    throw new ChaosError('usage', '--pause-at waits for Enter, and standard input is no terminal');
+    throw new ChaosError(
+      'usage',
+      '--pause-at waits for Enter, but standard input is not a terminal',
+    );
   }
   checkHoldOptions(settings, settings.detach);
   if (settings.detach) checkDetach(settings);

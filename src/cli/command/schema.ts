@@ -9,10 +9,12 @@ export const command: Command = defineCommand({
   name: 'schema',
   about: 'print a JSON Schema (draft 2020-12)',
   positionals: [
-    { name: 'of', about: 'of what (default: scenario)', required: false, choices: SCHEMAS },
+    { name: 'of', about: 'the file type (default: scenario)', required: false, choices: SCHEMAS },
   ],
   options: {},
-  examples: [['chaos schema > chaos.schema.json', 'for the YAML support of an editor']],
+  examples: [
+    ['chaos schema > chaos.schema.json', 'enable YAML completion and validation in your editor'],
+  ],
   schema,
   async run({ of }, io) {
     io.out(jsonText(await schemaOf(of)));

@@ -20,30 +20,32 @@ const schema = z.object({
 
 export const command: Command = defineCommand({
   name: 'serve',
-  about: 'show runs in a browser, also while they go on; until Ctrl-C',
+  about: 'serve the dashboard and reports over HTTP, including runs in progress, until Ctrl-C',
   positionals: [
     {
       name: 'dir',
-      about: 'a directory of runs, or a run (default: reports)',
+      about: 'a directory of runs, or a run directory (default: reports)',
       required: false,
       file: true,
     },
   ],
   options: {
-    port: { type: 'string', value: 'PORT', about: '0: any that is free (default: 8642)' },
+    port: {
+      type: 'string',
+      value: 'PORT',
+      about: 'the TCP port, or 0 for any free port (default: 8642)',
+    },
     listen: {
       type: 'string',
       value: 'ADDRESS[:PORT]',
-      about: 'for others too, who need the token in the URL (default: this machine alone)',
+      about:
+        'listen on this address; remote clients need the token in the URL (default: localhost)',
     },
-    token: { type: 'boolean', about: 'a token also for who is on this machine' },
+    token: { type: 'boolean', about: 'require the token on localhost too' },
   },
   examples: [
-    ['chaos serve', 'the runs in reports, at http://127.0.0.1:8642/'],
-    [
-      'ssh -L 8642:localhost:8642 HOST',
-      'the same from another machine, with nothing open to others',
-    ],
+    ['chaos serve', 'serve reports/ at http://127.0.0.1:8642/'],
+    ['ssh -L 8642:localhost:8642 HOST', 'reach it from another machine without opening a port'],
   ],
   schema,
   async run({ dir, port, listen, token }, io) {
@@ -69,12 +71,12 @@ export const command: Command = defineCommand({
 function checkDirectory(path: string): void {
   if (!exists(path)) {
     throw new ChaosError('not-found', `${path} does not exist`, {
-      hint: 'chaos run writes its runs to reports; another directory: chaos serve DIR',
+      hint: 'chaos run writes to reports/ by default. To serve another directory: chaos serve DIR',
     });
   }
   if (!statSync(path).isDirectory()) {
-    throw new ChaosError('not-found', `${path} is a file, and no directory of runs`, {
-      hint: 'a report.html opens in a browser without a server',
+    throw new ChaosError('not-found', `${path} is a file, not a directory of runs`, {
+      hint: 'you can open a report.html directly in a browser',
     });
   }
   try {

@@ -37,11 +37,11 @@ export const command: Command = defineCommand({
     },
   ],
   options: {
-    set: { type: 'list', value: 'NAME=VALUE', about: 'a parameter of the scenario' },
+    set: { type: 'list', value: 'NAME=VALUE', about: 'set a scenario parameter' },
     image: imageOption,
     driver: driverOption,
   },
-  examples: [['chaos validate scenarios/', 'all of them']],
+  examples: [['chaos validate scenarios/', 'validate all scenarios in a directory']],
   schema,
   onLabHost: 'parts',
   async run({ file, set, image, driver }, io, host) {

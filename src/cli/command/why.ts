@@ -19,7 +19,10 @@ const schema = z.object({
   check: z.string().optional(),
   tries: wholeNumber
     .pipe(
-      z.number().min(3, 'at least 3: fewer cannot tell a cause from luck').max(100, 'at most 100'),
+      z
+        .number()
+        .min(3, 'must be at least 3, because fewer runs cannot rule out chance')
+        .max(100, 'must be at most 100'),
     )
     .default(3),
   json: z.boolean().default(false),
@@ -38,12 +41,12 @@ const EXIT_CODES: Readonly<Record<Explanation['answer'], number>> = {
 
 export const command: Command = defineCommand({
   name: 'why',
-  about: 'run a failed run again without one step at a time, and say which the failure needs',
+  about: 'find the fault that caused a check to fail, by rerunning without one step at a time',
   positionals: [
     { name: 'run', about: 'a run directory', required: true, file: true },
     {
       name: 'check',
-      about: 'the name of a check (default: the only one that failed)',
+      about: 'the check name (default: the only failed check)',
       required: false,
     },
   ],
@@ -51,15 +54,15 @@ export const command: Command = defineCommand({
     tries: {
       type: 'string',
       value: 'N',
-      about: 'runs in which a failure must stay away to count as gone (default 3)',
+      about: 'how many runs must pass before the failure counts as gone (default: 3)',
     },
-    json: { type: 'boolean', about: 'the answer and every run as JSON' },
-    quiet: { type: 'boolean', about: 'no progress' },
+    json: { type: 'boolean', about: 'print the answer and all runs as JSON' },
+    quiet: { type: 'boolean', about: 'do not show progress' },
   },
   examples: [
     [
       "chaos why reports/split 'one master'",
-      'exit 0: answered; 1: it does not repeat; 2: not proven',
+      'exit code 0: answered, 1: the failure was not reproduced, 2: inconclusive',
     ],
   ],
   schema,
@@ -74,7 +77,7 @@ export const command: Command = defineCommand({
     const say = (line: string): void => {
       if (!quiet) io.err(`${printable(line)}\n`);
     };
-    say(`why did ${JSON.stringify(failure.check)} fail? Runs go to ${runs.directory}`);
+    say(`why did ${JSON.stringify(failure.check)} fail? Writing runs to ${runs.directory}`);
     try {
       const explanation = await explainFailure(
         failure,
@@ -88,7 +91,7 @@ export const command: Command = defineCommand({
       return EXIT_CODES[explanation.answer];
     } catch (error) {
       if (signals.exitCode !== undefined) {
-        io.err('interrupted: nothing is proven\n');
+        io.err('interrupted before a cause was found\n');
         return signals.exitCode;
       }
       if (!(error instanceof NotCleanError)) throw error;
@@ -104,11 +107,7 @@ function explanationText({ sentences, repeat, trials }: Explanation, { pinned }:
     observed,
   ];
   const rows = table([
-    [
-      'as it was',
-      `${repeat.outcome}${repeat.sameBytes ? ', same bytes' : ''}`,
-      ...evidence(repeat),
-    ],
+    ['unchanged', `${repeat.outcome}${repeat.sameBytes ? ', identical' : ''}`, ...evidence(repeat)],
     ...trials.map((trial) => [
       trialName(trial.without, pinned),
       tallyText(trial),

@@ -1,7 +1,7 @@
 import { SCHEMA_COMMENT, type Template } from './template.ts';
 
 /** Two nodes, one link, ten seconds: a ping that a black hole interrupts, and that must come back. */
-const LAB = `# A lab is a containerlab topology file. Two plain Linux nodes on one link.
+const LAB = `# A lab is a containerlab topology file. This lab has two Linux nodes and one link.
 name: two-nodes
 topology:
   nodes:
@@ -19,13 +19,13 @@ topology:
 `;
 
 const SCENARIO = `${SCHEMA_COMMENT}
-# chaos run two-nodes.yml
+# To run this scenario: chaos run two-nodes.yml
 name: two-nodes
-about: Does a ping notice a black hole of two seconds, and is it back soon after?
+about: Does ping detect a two-second black hole, and does it recover soon afterwards?
 lab: two-nodes.clab.yml
 probes:
   ping: { icmp: { from: left, to: right, rate: 20/s, ok: { loss: "< 5%", over: 500ms } } }
-ready: { within: 20s, hold: 1s, that: [ping.ok] } # t = 0 is when this has held
+ready: { within: 20s, hold: 1s, that: [ping.ok] } # the timeline starts once ping has worked for 1s
 timeline:
   - id: hole
     at: 2s
@@ -36,14 +36,14 @@ measure:
   # ping.answered follows each packet. ping.ok averages over 500ms, so it stays false for a while after an outage.
   outage: { time: not ping.answered, during: run }
 answer:
-  - { when: outage > 0s, say: "The ping was away for {outage}" }
-  - The ping did not notice it
+  - { when: outage > 0s, say: "Ping was down for {outage}" }
+  - Ping did not detect the outage
 expect:
-  - name: the ping notices
+  - name: ping detects the outage
     eventually: not ping.ok
     of: hole.start
     within: 1s
-  - name: the ping is back
+  - name: ping recovers
     back: ping.ok
     of: hole.end
     within: 2s

@@ -54,14 +54,10 @@ export function writeTemplate({ scenario, files }: Template, directory: string):
   const needed = [...files.map(place).filter((file) => !isIdentical(file)), place(scenario)];
   const conflicts = needed.map(({ path }) => path).filter(isTaken);
   if (conflicts.length > 0) {
-    const verb = conflicts.length === 1 ? 'is' : 'are';
-    throw new ChaosError(
-      'usage',
-      `${conflicts.join(', ')} ${verb} there already; nothing was written`,
-      {
-        hint: 'choose another directory: chaos init [NAME] DIRECTORY',
-      },
-    );
+    const verb = conflicts.length === 1 ? 'exists' : 'exist';
+    throw new ChaosError('usage', `${conflicts.join(', ')} already ${verb}; nothing was written`, {
+      hint: 'choose another directory: chaos init [NAME] DIRECTORY',
+    });
   }
   const hasSchema = isTaken(schema.path);
   const missing = hasSchema ? needed : [...needed, schema];

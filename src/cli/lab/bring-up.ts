@@ -17,6 +17,8 @@ export async function bringUp({ asked, isBackground, on }: LabToBringUp, io: Io)
   const prepared = await withCaller(io, (caller) => prepareLab(asked, caller));
   if (isBackground) return startInBackground(prepared, io, on);
   return holdInForeground(prepared.directory, io, () => {
-    io.err(`ready. Ctrl-C ends it; in another terminal: chaos lab shell NODE${on}\n`);
+    io.err(
+      `ready. Press Ctrl-C to stop the lab. To enter a node from another terminal: chaos lab shell NODE${on}\n`,
+    );
   });
 }

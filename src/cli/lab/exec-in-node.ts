@@ -72,7 +72,7 @@ async function copyReplies(conversation: LabConversation): Promise<number> {
         reply satisfies never;
     }
   }
-  throw new ChaosError('lab-failed', 'the lab went away while the command ran');
+  throw new ChaosError('lab-failed', 'the lab stopped while the command was running');
 }
 
 function signalNumber(signal: string | null): number {

@@ -32,7 +32,10 @@ export async function startInBackground(lab: PreparedLab, io: Io, on: string): P
   io.err(readFileSync(logPath, 'utf8'));
   if (typeof ended === 'number') return ended;
   if (ended !== undefined) {
-    throw new ChaosError('lab-failed', `the lab could not be brought up: its holder got ${ended}`);
+    throw new ChaosError(
+      'lab-failed',
+      `the lab failed to start: its background process was killed by ${ended}`,
+    );
   }
   child.disconnect();
   child.unref();

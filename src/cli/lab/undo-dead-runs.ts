@@ -20,18 +20,18 @@ export function deadRuns(io: Io): readonly DeadRun[] {
 /** What undoDeadRun would do, line by line. */
 export function whatIsLeft({ run: { runDirectory } }: DeadRun): readonly string[] {
   const steps = stepsLeftIn(join(runDirectory, JOURNAL));
-  if (steps.length === 0) return [`would forget the run in ${runDirectory}: nothing is left of it`];
-  return steps.map(({ about, owner }) => `would undo ${owner} of ${runDirectory}: ${about}`);
+  if (steps.length === 0) return [`would unregister the run in ${runDirectory}: nothing to undo`];
+  return steps.map(({ about, owner }) => `would undo for ${runDirectory} (${owner}): ${about}`);
 }
 
 /** Undo what its journal says, and tell it line by line. Gives what could not be undone. */
 export async function undoDeadRun({ file, run }: DeadRun, io: Io): Promise<readonly string[]> {
   const { runDirectory } = run;
   const { undone, failures } = await undoRun(file, run, 'cleanup');
-  for (const text of undone) io.out(`undid of ${runDirectory}: ${text}\n`);
-  for (const text of failures) io.err(`not undone of ${runDirectory}: ${text}\n`);
+  for (const text of undone) io.out(`undone for ${runDirectory}: ${text}\n`);
+  for (const text of failures) io.err(`could not undo for ${runDirectory}: ${text}\n`);
   if (undone.length + failures.length === 0) {
-    io.out(`forgot the run in ${runDirectory}: nothing was left of it\n`);
+    io.out(`unregistered the run in ${runDirectory}: nothing to undo\n`);
   }
   return failures;
 }

@@ -103,7 +103,7 @@ function failureOf(child: ChildProcess, timeoutMs?: number): Promise<string | un
     });
     child.once('exit', (code, signal) => {
       clearTimeout(timer);
-      if (signal !== null) resolve(`was ended by ${signal}`);
+      if (signal !== null) resolve(`was killed by ${signal}`);
       else resolve(code === 0 ? undefined : `exited with code ${String(code)}`);
     });
   });

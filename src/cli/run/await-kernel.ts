@@ -22,11 +22,11 @@ export async function awaitKernel(
     await awaitBuild(build.cache, { progress: () => undefined });
     return;
   }
-  io.err('waits for the embedded kernel, which is being built (--kernel host: without it)\n');
+  io.err('waiting for the embedded kernel build to finish (use --kernel host to run without it)\n');
   using bar = await buildBar(io);
   if ((await awaitBuild(build.cache, bar)) === 'silent')
-    bar.progress('its build has stood still for a minute: goes on without it');
-  else bar.progress('its build has ended');
+    bar.progress('the build has made no progress for a minute; continuing without it');
+  else bar.progress('the build has ended');
 }
 
 async function buildWorthWaiting(

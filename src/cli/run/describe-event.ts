@@ -22,9 +22,9 @@ export function describeEvent(event: RunEvent, shown?: string): string | undefin
     case 'act':
       return describeStep(event);
     case 'gap':
-      return `${event.lost.toString()} records of ${event.source} were lost`;
+      return `lost ${event.lost.toString()} records from ${event.source}`;
     case 'storm-aborted':
-      return `${event.step}: storm stopped, each frame passed ${event.segment.link} ${event.amplification.toFixed(1)} times (limit ${event.most.toString()})`;
+      return `${event.step}: storm stopped, each frame crossed ${event.segment.link} ${event.amplification.toFixed(1)} times (limit ${event.most.toString()})`;
     case 'recovered':
       return `recovered at ${(event.since / 1e9).toFixed(1)} s`;
     case 'not-recovered':
@@ -33,12 +33,12 @@ export function describeEvent(event: RunEvent, shown?: string): string | undefin
       return event.holds ? 'settled' : `not settled: ${conditionsText(event.conditions)}`;
     case 'service-exited': {
       const how = event.signal ?? `code ${event.code?.toString() ?? '?'}`;
-      return `${event.node}: ${event.service} ended (${how})`;
+      return `${event.node}: ${event.service} exited (${how})`;
     }
     case 'program-exited':
       return exitText(event);
     case 'node-down':
-      return `${event.node}: ${event.end === undefined ? 'off' : `died (${endText(event.end)})`}`;
+      return `${event.node}: ${event.end === undefined ? 'stopped' : `died (${endText(event.end)})`}`;
     case 'not-back':
       return event.what.join('; ');
     case 'not-undone':
@@ -93,17 +93,17 @@ function describeStep(event: StepEvent): string | undefined {
       return `${event.text}, since ${since}: ${event.step} ${event.edge === 'start' ? 'starts' : 'ends'}`;
     }
     case 'guard':
-      return `guard ${event.guard} trips: ${event.text}${event.then === 'stop' ? '; the timeline stops' : ''}`;
+      return `guard ${event.guard} triggered: ${event.text}${event.then === 'stop' ? '; stopping the timeline' : ''}`;
     case 'act': {
       const how = event.problem ?? `exit code ${String(event.rc)}`;
-      const wanted = event.rc === event.expected ? '' : `, ${String(event.expected)} was expected`;
+      const wanted = event.rc === event.expected ? '' : ` (expected ${String(event.expected)})`;
       return `  ${event.argv.join(' ')} (as ${event.node}): ${how}${wanted}`;
     }
     case 'target':
       return `${event.step}: ${event.by} is ${event.names.join(', ')}`;
     case 'skipped': {
       const waited = event.conditions === undefined ? '' : `: ${conditionsText(event.conditions)}`;
-      return `step ${event.step} is not injected: ${event.reason}${waited}`;
+      return `step ${event.step} was skipped: ${event.reason}${waited}`;
     }
     case 'node-fault':
       return event.problems.length > 0

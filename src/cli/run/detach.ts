@@ -30,15 +30,19 @@ export type CellNote = Pick<Cell, 'label' | 'set' | 'images'>;
 
 export function checkDetach(settings: RunSettings): void {
   if (settings['pause-at'] !== undefined) {
-    throw new ChaosError('usage', '--detach and --pause-at exclude each other');
+    throw new ChaosError('usage', '--detach and --pause-at cannot be used together');
   }
   const option = RESULT_OPTIONS.find(
     (name) => settings[name] !== undefined && settings[name] !== false,
   );
   if (option === undefined) return;
-  throw new ChaosError('usage', `--${option} is about results, which --detach does not wait for`, {
-    hint: `give --${option} to chaos attach`,
-  });
+  throw new ChaosError(
+    'usage',
+    `--${option} cannot be used with --detach, which does not wait for results`,
+    {
+      hint: `pass --${option} to chaos attach instead`,
+    },
+  );
 }
 
 /** Leave runs to the lab host, and print by what they are found again. */
@@ -74,7 +78,7 @@ export async function detach(asked: AskedRuns, host: LabHost, io: Io): Promise<n
   io.out(`${id}\n`);
   if (!settings.quiet) {
     io.err(
-      `${countText(cells.length, 'run')} left to ${connection.name}; for progress and the verdict:\n  chaos attach ${id}${connection.on}\n`,
+      `${countText(cells.length, 'run')} submitted to ${connection.name}. To see the progress and results:\n  chaos attach ${id}${connection.on}\n`,
     );
   }
   return code;

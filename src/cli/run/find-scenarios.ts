@@ -47,10 +47,12 @@ function filesOf(path: string, io: Io): readonly string[] {
   if (others.length > 0) {
     const more = others.length - MOST_NAMES;
     const names = others.slice(0, MOST_NAMES).join(', ');
-    io.err(`left out, as no scenarios: ${names}${more > 0 ? ` and ${String(more)} more` : ''}\n`);
+    io.err(
+      `skipped files that are not scenarios: ${names}${more > 0 ? ` and ${String(more)} more` : ''}\n`,
+    );
   }
   if (scenarios.length === 0) {
-    throw new ChaosError('not-found', `there is no scenario under ${path}`);
+    throw new ChaosError('not-found', `there are no scenarios in ${path}`);
   }
   return scenarios;
 }

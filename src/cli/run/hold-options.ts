@@ -19,12 +19,16 @@ export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): v
     });
   }
   if (settings['pause-at'] !== undefined && settings['no-faults']) {
-    throw new ChaosError('usage', '--pause-at and --no-faults exclude each other');
+    throw new ChaosError('usage', '--pause-at and --no-faults cannot be used together');
   }
   if (mayHold(settings) && (settings.jobs ?? 1) > 1) {
-    throw new ChaosError('usage', 'With --pause-at or --keep-on-failure, runs go one at a time.', {
-      hint: 'leave out --jobs',
-    });
+    throw new ChaosError(
+      'usage',
+      '--pause-at and --keep-on-failure cannot be used with parallel runs',
+      {
+        hint: 'remove --jobs',
+      },
+    );
   }
 }
 
@@ -47,7 +51,7 @@ function checkPause(plan: Plan, when: string): void {
   if (live !== undefined) {
     throw new ChaosError(
       'usage',
-      `--pause-at: signals move step ${live.id} of ${plan.file}, and they don't pause`,
+      `--pause-at: cannot pause ${plan.file}, because signals trigger the start or end of step ${live.id}`,
     );
   }
   const atNs = pauseTimeNs(plan.steps, when);
@@ -56,7 +60,7 @@ function checkPause(plan: Plan, when: string): void {
     throw new ChaosError('usage', `--pause-at: ${plan.file} has no step ${when}`, {
       hint:
         timeReferenceHint(when, ids) ??
-        `it has ${ids.join(', ')}; STEP+1s and a time such as 41s also work`,
+        `available steps: ${ids.join(', ')}; STEP+1s and a time such as 41s also work`,
     });
   }
   const endNs = Math.max(0, ...plan.steps.map((step) => step.endNs));

@@ -11,15 +11,15 @@ export function holdText({
   const lines =
     cause === 'pause'
       ? [
-          `${why}: press Enter to go on`,
+          `${why}: press Enter to continue`,
           shell,
-          '   After a shell or a command, the run cannot pass.',
+          '   If you open a shell or run a command, the run can no longer pass.',
         ]
       : [
           why,
           '   The lab is still up.',
           shell,
-          `   To end the lab: Enter, Ctrl-C, or chaos lab down ${lab}`,
+          `   To stop the lab: Enter, Ctrl-C, or chaos lab down ${lab}`,
         ];
   return lines.join('\n');
 }

@@ -69,7 +69,7 @@ export function indexAt(place: Place, notRun: readonly NotRun[], io: Io): string
     const why = messageOf(
       fileError(error, { does: 'write', path: join(top, 'index.html') }) ?? error,
     );
-    io.err(`the page of all runs is not up to date: ${why}\n`);
+    io.err(`the dashboard was not updated: ${why}\n`);
     return undefined;
   }
 }

@@ -1,9 +1,10 @@
 import { describePlan } from '../../plan/describe/describe-plan.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { textOfMs } from '../duration-text.ts';
+import { clockName } from './story-lines.ts';
 
 function kernelLine({ kernel, clock, why }: RunFile): string {
-  return `kernel    ${kernel}, ${clock} clock: ${why}`;
+  return `kernel    ${kernel}, ${clockName(clock)}: ${why}`;
 }
 
 /** Before the start, where everything is asked for: the timeline, where it runs and why, how long it takes. */
@@ -12,14 +13,14 @@ export function introduction(run: RunFile): string {
   const labTime = textOfMs((plan.ready.holdNs + plan.longestNs) / 1e6);
   const wall =
     clock === 'warp'
-      ? `a fraction of lab time, which is up to ${labTime}`
-      : `as long as lab time: up to ${labTime}`;
+      ? `a fraction of the lab time (up to ${labTime} of lab time)`
+      : `up to ${labTime}, the same as the lab time`;
   return [
     describePlan(plan).trimEnd(),
     kernelLine(run),
     ...(docker ? [`docker    ${docker.why}`] : []),
-    `wall      ${wall}`,
-    ...(noFaults ? ['control   no fault is injected (--no-faults)'] : []),
+    `duration  ${wall}`,
+    ...(noFaults ? ['control   no faults are injected (--no-faults)'] : []),
     '',
   ].join('\n');
 }

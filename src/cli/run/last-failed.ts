@@ -50,8 +50,8 @@ export async function failedCells(
   const history = exists(top) ? liveHistory(findHistory(top)) : { runs: [] };
   const { runs, notRun, running } = latestResults(history);
   if (runs.length + notRun.length + running.length === 0) {
-    throw new ChaosError('not-found', `--last-failed: there is no run in ${top}`, {
-      hint: 'a first night: the same command without --last-failed',
+    throw new ChaosError('not-found', `--last-failed: there are no runs in ${top}`, {
+      hint: 'run the same command without --last-failed first',
     });
   }
   const missed = runs.filter(({ outcome }) => outcome !== 'pass');
@@ -68,8 +68,8 @@ export async function failedCells(
   if (!settings.quiet && unreadable.length === 0) {
     io.err(
       wanted.length === 0
-        ? 'Nothing to rerun: no selected scenario has a latest result that did not pass.\n'
-        : `Repeating ${countText(wanted.length, 'run')} that did not pass.\n`,
+        ? 'Nothing to rerun: the selected scenarios have no failed or inconclusive latest results.\n'
+        : `Rerunning ${countText(wanted.length, 'run')} that did not pass.\n`,
     );
   }
   const found = await cellsAgain(wanted, settings, io, host);
@@ -112,7 +112,10 @@ function refuseOthers(settings: RunSettings): void {
   const given = { seed, seeds, set: set[0], image: image[0] };
   const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;
-  throw new ChaosError('usage', `--last-failed has seeds and parameters of its own: no --${name}`);
+  throw new ChaosError(
+    'usage',
+    `--${name} cannot be used with --last-failed, which reuses the original seeds and parameters`,
+  );
 }
 
 /** Matches FILEs by path, and then by scenario name: a file may have moved, and older history files do not record it. */

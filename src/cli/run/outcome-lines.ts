@@ -80,7 +80,7 @@ export function restLine({ outcomes, refused }: Told): string {
       ? ''
       : isAll
         ? `All ${count} runs passed.`
-        : `${count} ${passed.length === 1 ? 'other' : 'others'} passed.`,
+        : `${countText(passed.length, 'other run')} passed.`,
     ...kept.map(({ cell, kept: why = '' }) => `${cell.label}  ${why}`),
   ]
     .filter((line) => line !== '')

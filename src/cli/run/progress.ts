@@ -131,7 +131,7 @@ export function urgentText(message: EngineMessage): string | undefined {
   if (message.type === 'lab-open') return holdText(message);
   if (message.type === 'stood-still') {
     // below a second it is in the verdict if it matters
-    return message.ms < 1000 ? undefined : `the engine stood still for ${textOfMs(message.ms)}`;
+    return message.ms < 1000 ? undefined : `the engine stalled for ${textOfMs(message.ms)}`;
   }
   if (message.type !== 'event') return undefined;
   const { event } = message;

@@ -24,7 +24,7 @@ export function removeNights(
   const wasInterrupted = outcomes.some(({ code }) => [EXIT.interrupted, EXIT.terminated].some((one) => one === code)); // prettier-ignore
   const top = topOf(out, outcomes.length > 1, io.cwd);
   if (top === undefined) {
-    io.err(`--keep: nothing is removed, ${out ?? ''} holds this run alone\n`);
+    io.err(`--keep: nothing was removed, because ${out ?? ''} contains only this run\n`);
     return;
   }
   if (wasInterrupted || !exists(top)) return;
@@ -32,11 +32,11 @@ export function removeNights(
     const { removed, left } = keepNights(top, keep, io.env, tableFiles);
     const place = shortPath(top, io.cwd);
     if (removed.length > 0) {
-      io.err(`--keep ${String(keep)}: ${countText(removed.length, 'run')} of older nights removed from ${place}\n`); // prettier-ignore
+      io.err(`--keep ${String(keep)}: removed ${countText(removed.length, 'run')} of older batches from ${place}\n`); // prettier-ignore
       for (const directory of removed) io.err(`  ${join(place, directory)}\n`);
     }
     for (const { directory, why } of left) {
-      io.err(`  ${join(place, directory)} stays: ${why}\n`);
+      io.err(`  ${join(place, directory)} was kept: ${why}\n`);
     }
   } catch (error) {
     // the runs are done, and what came of them is to be told

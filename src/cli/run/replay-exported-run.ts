@@ -28,8 +28,8 @@ export function checkTrusted(file: string, trust: boolean): void {
   if (trust) return;
   throw new ChaosError(
     'usage',
-    `Replaying ${file} runs the programs in it, including a Linux kernel, on this machine with your privileges. Nothing was unpacked or run.`,
-    { hint: `If you trust its author: ${commandText(['chaos', 'replay', file, '--trust'])}` },
+    `replaying ${file} runs the programs in it, including a Linux kernel, on this machine with your privileges. Nothing was unpacked or run`,
+    { hint: `if you trust its author: ${commandText(['chaos', 'replay', file, '--trust'])}` },
   );
 }
 
@@ -77,6 +77,6 @@ export function sayReplayResult(
 ): number {
   for (const line of differences) io.out(`${line}\n`);
   if (differences.length > 0) return EXIT.fail;
-  io.out(`same bytes: ${original} and ${replay}\n`);
+  io.out(`identical: ${original} and ${replay}\n`);
   return EXIT.pass;
 }

@@ -31,7 +31,7 @@ export async function runAsked(
   writeSummary({ outcomes, refused }, settings, io);
   removeNights(outcomes, settings, io);
   const nights = indexOfAll({ outcomes, refused }, settings, io);
-  if (nights !== undefined && !settings.json) io.out(`nights  ${nights}\n`);
+  if (nights !== undefined && !settings.json) io.out(`dashboard  ${nights}\n`);
   const codes = [...refused, ...outcomes].map(({ code }) => code);
   // of the last night all had passed
   return codes.length === 0 ? EXIT.pass : combineExitCodes(codes);
@@ -74,8 +74,8 @@ export function forgetJunit(directory: string): void {
 function sayLoop(cells: readonly Cell[], jobs: number, parent: string, io: Io): void {
   const minutes = cells.reduce((sum, { inputs }) => sum + inputs.plan.longestNs, 0) / 60e9;
   io.err(
-    `${cells.length.toString()} runs, ${jobs.toString()} at a time, together at most ${minutes.toFixed(1)} minutes of lab time, ` +
+    `${cells.length.toString()} runs, ${jobs.toString()} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
       `in ${parent}\n` +
-      `(to go on after an interrupt: the same command with --out ${parent})\n`,
+      `(to resume after an interrupt, repeat the command with --out ${parent})\n`,
   );
 }

@@ -112,11 +112,11 @@ async function keepAndSetAside(
   if (settings.quiet) return kept;
   if (kept.size > 0) {
     io.err(
-      `going on with an interrupted loop: ${String(kept.size)} of ${String(cells.length)} runs are kept\n`,
+      `resuming an interrupted batch: ${String(kept.size)} of ${String(cells.length)} runs already finished\n`,
     );
   }
   if (aside !== undefined) {
-    io.err(`runs of the loop before are in ${aside} until those that replace them are done\n`);
+    io.err(`moved the previous batch to ${aside} until the new runs finish\n`);
   }
   return kept;
 }
@@ -142,7 +142,7 @@ async function runOrKeep(
   const before = runner.isDetached === true ? undefined : interrupted();
   if (before !== undefined) return before;
   if (kept !== undefined) {
-    const note = `kept from an interrupted loop: ran ${kept.report.run.startedAt}`;
+    const note = `kept from an interrupted batch (started ${kept.report.run.startedAt})`;
     board?.ended(`${outcomeWord(kept.report)}  ${cell.label}  ${note}`);
     return { cell, code: codeOf(kept, context), finished: kept, note, kept: note };
   }

@@ -38,7 +38,7 @@ const CLOCKS = ['real', 'warp', 'auto'] as const;
 export const dockerOption: OptionSpec = {
   type: 'string',
   value: 'DOCKER',
-  about: "--driver containerlab: a Docker of the run's own, or the machine's",
+  about: "with --driver containerlab: use a private Docker daemon, or the host's daemon",
   choices: DOCKERS,
 };
 
@@ -46,13 +46,13 @@ export const dockerOption: OptionSpec = {
 export const driverOption: OptionSpec = {
   type: 'string',
   value: 'NAME',
-  about: 'what makes the lab real (default netns)',
+  about: 'the lab driver; see chaos list drivers (default: netns)',
 };
 
 export const kernelOption: OptionSpec = {
   type: 'string',
   value: 'KERNEL',
-  about: 'where the lab runs',
+  about: 'the kernel that runs the lab',
   choices: KERNELS,
 };
 
@@ -60,18 +60,18 @@ export const kernelOption: OptionSpec = {
 export const imageOption: OptionSpec = {
   type: 'list',
   value: 'OLD=NEW',
-  about: 'another image for the nodes that have one: frr-ssh=frr, frrouting/frr=frr@trixie',
+  about: 'replace a node image, such as frr-ssh=frr or frrouting/frr=frr@trixie',
 };
 
 export const runOptions: Readonly<Record<string, OptionSpec>> = {
-  seed: { type: 'string', value: 'N', about: 'the seed (default 1)' },
-  seeds: { type: 'string', value: 'A..B', about: 'one run per seed: 1..20, or 1,2,5' },
-  set: { type: 'list', value: 'NAME=VALUE', about: 'a parameter of the scenario' },
+  seed: { type: 'string', value: 'N', about: 'the random seed (default: 1)' },
+  seeds: { type: 'string', value: 'A..B', about: 'run once per seed, such as 1..20 or 1,2,5' },
+  set: { type: 'list', value: 'NAME=VALUE', about: 'set a scenario parameter' },
   image: imageOption,
   out: {
     type: 'string',
     value: 'DIR',
-    about: 'the run directory itself; of several runs their parent',
+    about: 'the run directory, or the parent directory for several runs',
   },
   driver: driverOption,
   docker: dockerOption,
@@ -79,11 +79,11 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
   clock: {
     type: 'string',
     value: 'CLOCK',
-    about: 'real time, or skip what is idle (embedded kernel)',
+    about: 'run in real time, or skip idle time (warp needs the embedded kernel)',
     choices: CLOCKS,
   },
-  tag: { type: 'list', value: 'TAG', about: 'only scenarios with this tag' },
-  'no-faults': { type: 'boolean', about: 'the same run without its faults: a control' },
+  tag: { type: 'list', value: 'TAG', about: 'run only scenarios with this tag' },
+  'no-faults': { type: 'boolean', about: 'do not inject faults (a control run)' },
   'pause-at': {
     type: 'string',
     value: 'WHEN',
@@ -93,51 +93,52 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
     type: 'boolean',
     about: 'keep the lab up if the run fails or never becomes ready',
   },
-  frames: { type: 'boolean', about: 'keep every frame: chaos pcap needs no replay' },
-  junit: { type: 'string', value: 'FILE', about: 'JUnit XML of all runs' },
+  frames: { type: 'boolean', about: 'capture all packets, so that chaos pcap needs no replay' },
+  junit: { type: 'string', value: 'FILE', about: 'write the results of all runs as JUnit XML' },
   summary: {
     type: 'string',
     value: 'FILE',
-    about: 'Markdown of all runs, what did not pass first ($GITHUB_STEP_SUMMARY is appended to)',
+    about: 'write a Markdown summary, failures first (appends if FILE is $GITHUB_STEP_SUMMARY)',
   },
   keep: {
     type: 'string',
     value: 'N',
-    about: 'remove runs of all but the newest N nights (a night: the runs of one command)',
+    about: 'keep only the newest N batches (a batch is the runs of one command)',
   },
   'last-failed': {
     type: 'boolean',
     about: 'rerun every seed and parameter combination whose latest run did not pass',
   },
-  json: { type: 'boolean', about: 'report.json on standard output (several runs: an array)' },
-  quiet: { type: 'boolean', about: 'no progress' },
+  json: {
+    type: 'boolean',
+    about: 'print report.json to standard output (an array for several runs)',
+  },
+  quiet: { type: 'boolean', about: 'do not show progress' },
   verbose: {
     type: 'boolean',
-    about: 'plan, changes of signals, margins, measures and doses as well',
+    about: 'also print the plan, signal changes, margins, measures and fault verification',
   },
-  'allow-inconclusive': { type: 'boolean', about: 'exit 0 when inconclusive' },
+  'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
   'retry-stalled': {
     type: 'string',
     value: 'N',
-    about: 'run again, up to N times, what the host spoiled (a fail is never retried)',
+    about: 'retry a run up to N times if the host was too slow (a failed run is never retried)',
   },
-  jobs: { type: 'string', value: 'N', about: 'runs at once (default: one per core)' },
+  jobs: { type: 'string', value: 'N', about: 'number of parallel runs (default: one per core)' },
   detach: {
     type: 'boolean',
-    about: '--on: leave the runs to the lab host; chaos attach comes back to them',
+    about: 'with --on: start the runs and disconnect; get the results with chaos attach',
   },
 };
 
 export const wholeNumber: z.ZodType<number, string> = z
   .string()
   .regex(/^\d{1,15}$/, {
-    error: ({ input }) => `a whole number is expected, not ${JSON.stringify(input)}`,
+    error: ({ input }) => `expected a whole number, not ${JSON.stringify(input)}`,
   })
   .transform(Number);
 
-export const assignment: z.ZodType<string> = z
-  .string()
-  .regex(/^[^=\s]+=/, 'NAME=VALUE is expected');
+export const assignment: z.ZodType<string> = z.string().regex(/^[^=\s]+=/, 'expected NAME=VALUE');
 
 export const settingsSchema: z.ZodType<RunSettings> = z.object({
   file: z.array(z.string()).default([]),
@@ -157,7 +158,7 @@ export const settingsSchema: z.ZodType<RunSettings> = z.object({
   frames: z.boolean().default(false),
   junit: z.string().optional(),
   summary: z.string().optional(),
-  keep: wholeNumber.pipe(z.number().min(1, 'at least 1')).optional(),
+  keep: wholeNumber.pipe(z.number().min(1, 'must be at least 1')).optional(),
   'last-failed': z.boolean().default(false),
   detach: z.boolean().default(false),
   json: z.boolean().default(false),
@@ -165,7 +166,9 @@ export const settingsSchema: z.ZodType<RunSettings> = z.object({
   verbose: z.boolean().default(false),
   'allow-inconclusive': z.boolean().default(false),
   'retry-stalled': wholeNumber.default(0),
-  jobs: wholeNumber.pipe(z.number().min(1, 'at least 1').max(64, 'at most 64')).optional(),
+  jobs: wholeNumber
+    .pipe(z.number().min(1, 'must be at least 1').max(64, 'must be at most 64'))
+    .optional(),
 });
 
 /** `--set a=1 --set b=2` as a map; the same name twice is an error. */

@@ -36,8 +36,8 @@ function runsBoard(count: number, screen: Screen, io: Io): RunsBoard {
   let done = 0;
   const howFar = (): string => {
     const gone = performance.now() - started;
-    const toGo = done === 0 ? '' : `, about ${clockText((gone / done) * (count - done))} to go`;
-    return `${String(done)} of ${String(count)} runs done; ${clockText(gone)} gone${toGo}`;
+    const toGo = done === 0 ? '' : `, about ${clockText((gone / done) * (count - done))} left`;
+    return `${String(done)} of ${String(count)} runs done; ${clockText(gone)} elapsed${toGo}`;
   };
   const lineOf = ([label, story]: readonly [string, RunStory]): string => {
     const running = story.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);

@@ -8,8 +8,12 @@ import { clipped } from './screen.ts';
 const MOST_TO_COME = 5;
 const WIDEST_NAME = 24;
 
+export function clockName(clock: RunFile['clock']): string {
+  return clock === 'real' ? 'real time' : 'warp clock';
+}
+
 export function kernelText({ kernel, clock, why }: RunFile): string {
-  return `${kernel} kernel, ${clock} clock: ${why}`;
+  return `${kernel} kernel, ${clockName(clock)}: ${why}`;
 }
 
 /** What is asked, and of what. */
@@ -20,15 +24,15 @@ export function headLines(run: RunFile): readonly string[] {
     `${plan.name}${question === '' ? '' : `  ${question}`}`,
     `${countText(plan.topology.nodes.length, 'node')}, seed ${String(plan.seed)}; ${kernelText(run)}`,
     ...(docker ? [`docker: ${docker.why}`] : []),
-    ...(noFaults ? ['a control: no fault is injected (--no-faults)'] : []),
+    ...(noFaults ? ['control run: no faults are injected (--no-faults)'] : []),
   ];
 }
 
 /** A step that is over, with what was not as usual meanwhile, as far as there is room. */
 export function chapterLine(story: RunStory, step: Chapter, columns: number): string {
   const { name, fromNs, toNs, skipped } = step;
-  if (skipped !== undefined) return `-  ${nameCell(story, name)}  not injected: ${skipped}`;
-  if (fromNs === null || toNs === null) return `-  ${nameCell(story, name)}  cut short`;
+  if (skipped !== undefined) return `-  ${nameCell(story, name)}  skipped: ${skipped}`;
+  if (fromNs === null || toNs === null) return `-  ${nameCell(story, name)}  did not finish`;
   const head = `•  ${nameCell(story, name)}  ${clockText((toNs - fromNs) / 1e6).padStart(6)}`;
   return fitting(head, story.signals.during(fromNs, toNs), columns);
 }
@@ -40,8 +44,8 @@ export function liveLines(story: RunStory, wallMs: WallTimes, columns: number): 
   if (!story.isReady) {
     const awaited = story.awaited();
     const isWaiting = story.phase === 'waiting until ready' && awaited.length > 0;
-    const what = isWaiting ? `waits for ${awaited.join(', ')}` : story.phase;
-    return [clipped(`▸  ${what}`, columns), `   ${clockText(wallMs.gone)} gone`];
+    const what = isWaiting ? `waiting for ${awaited.join(', ')}` : story.phase;
+    return [clipped(`▸  ${what}`, columns), `   ${clockText(wallMs.gone)} elapsed`];
   }
   const running = story.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);
   const toCome = story.steps.filter(
@@ -54,7 +58,7 @@ export function liveLines(story: RunStory, wallMs: WallTimes, columns: number): 
   });
   if (running.length === 0) {
     const awaited = story.awaited();
-    const what = awaited.length > 0 ? `waits for ${awaited.join(', ')}` : unusual.join('  ');
+    const what = awaited.length > 0 ? `waiting for ${awaited.join(', ')}` : unusual.join('  ');
     const name = story.isRecovering ? 'recovery' : 'no fault';
     lines.push(clipped(`▸  ${nameCell(story, name)}  ${what}`.trimEnd(), columns));
   }
@@ -77,15 +81,15 @@ export interface WallTimes {
   readonly sinceReady: number | null;
 }
 
-/** '+5:21 of about 7:30; 10 s gone, about 8 s to go' */
+/** '5m21s of about 7m30s; 0m10s elapsed, about 0m08s left' */
 export function howFar(story: RunStory, { gone, sinceReady }: WallTimes): string {
   const { nowNs, aboutNs, isReady } = story;
   if (story.isHeld) return 'paused; the lab is still running';
-  if (!isReady) return `${story.phase}; ${clockText(gone)} gone`;
+  if (!isReady) return `${story.phase}; ${clockText(gone)} elapsed`;
   const left = aboutNs - nowNs;
   const isKnown = sinceReady !== null && nowNs > 0 && left > 0;
-  const toGo = isKnown ? `, about ${clockText((sinceReady / nowNs) * left)} to go` : '';
-  return `${clockText(nowNs / 1e6)} of about ${clockText(aboutNs / 1e6)}; ${clockText(gone)} gone${toGo}`;
+  const toGo = isKnown ? `, about ${clockText((sinceReady / nowNs) * left)} left` : '';
+  return `${clockText(nowNs / 1e6)} of about ${clockText(aboutNs / 1e6)}; ${clockText(gone)} elapsed${toGo}`;
 }
 
 function nameCell({ steps }: RunStory, name: string): string {
@@ -100,8 +104,8 @@ function fitting(head: string, texts: readonly string[], columns: number): strin
   for (const [i, text] of texts.entries()) {
     const left = texts.length - i - 1;
     const longer = `${line}${i === 0 ? '  ' : '; '}${text}`;
-    const room = columns - (left > 0 ? `; ${String(left)} more`.length : 0);
-    if (longer.length > room && i > 0) return `${line}; ${String(left + 1)} more`;
+    const room = columns - (left > 0 ? `; ${countText(left, 'more signal')}`.length : 0);
+    if (longer.length > room && i > 0) return `${line}; ${countText(left + 1, 'more signal')}`;
     line = longer;
   }
   return line;

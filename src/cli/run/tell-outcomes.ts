@@ -57,7 +57,7 @@ export function tellOutcomes(
     openLines({ outcomes, refused }, io),
     ...tables.map((one) => tableText(one, columns).trimEnd()),
     restLine({ outcomes, refused }),
-    parent === undefined ? '' : `runs    ${parent}`,
+    parent === undefined ? '' : `runs       ${parent}`,
   ];
   io.out(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);
 }
@@ -65,7 +65,7 @@ export function tellOutcomes(
 /** Only on a terminal: the command is of no use in a CI log. */
 function sayHowToOpen(run: FinishedRun | undefined, io: Io): void {
   if (run === undefined || !io.outIsTty) return;
-  io.out(`open    ${commandText(['chaos', 'open', shortPath(run.directory, io.cwd)])}\n`);
+  io.out(`open       ${commandText(['chaos', 'open', shortPath(run.directory, io.cwd)])}\n`);
 }
 
 /** Of each scenario that ran several times. */

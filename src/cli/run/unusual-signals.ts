@@ -47,7 +47,7 @@ export class UnusualSignals {
     return this.#now.get(path)?.value ?? null;
   }
 
-  /** 'gw.masters = 2', 'not ping-b.ok': what is not as usual */
+  /** 'gw.masters = 2', 'ping-b.ok = false': what is not as usual */
   now(): readonly string[] {
     return this.#paths.flatMap((path) => {
       const [value, usual] = [this.#now.get(path), this.#usual.get(path)];
@@ -57,7 +57,7 @@ export class UnusualSignals {
     });
   }
 
-  /** 'gw.masters = 2 for 1.9 s (5 times)' */
+  /** 'gw.masters = 2 for 1.9 s in total (5 episodes)' */
   during(fromNs: number, toNs: number): readonly string[] {
     return this.#paths.flatMap((path) => {
       const stretches = (this.#stretches.get(path) ?? []).filter(
@@ -68,7 +68,7 @@ export class UnusualSignals {
         return sum + Math.min(toNs, stretch.toNs) - Math.max(fromNs, stretch.fromNs);
       }, 0);
       const episodes = stretches.filter((each, i) => stretches[i - 1]?.toNs !== each.fromNs).length;
-      const times = episodes === 1 ? '' : ` (${String(episodes)} times)`;
+      const times = episodes === 1 ? '' : ` in total (${String(episodes)} episodes)`;
       return [`${stateText(path, stretches)} for ${textOfNs(rough(totalNs))}${times}`];
     });
   }
@@ -86,8 +86,7 @@ export class UnusualSignals {
 function stateText(path: string, values: readonly Value[]): string {
   const [first] = values;
   if (first === undefined) return path;
-  if (first.value === false) return `not ${path}`;
-  if (first.value === true) return path;
+  if (typeof first.value === 'boolean') return `${path} = ${String(first.value)}`;
   const shown = new Set(values.map((each) => each.shown));
   if (shown.size === 1) return `${path} = ${first.shown}`;
   if (typeof first.value !== 'number') return `${path} = ${[...shown].slice(0, 3).join(', ')}`;

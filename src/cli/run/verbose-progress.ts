@@ -59,7 +59,7 @@ function follow(status: Status, message: EngineMessage): string | undefined {
       return message.text;
     case 'stood-still':
       // below a second it is in the verdict if it matters
-      return message.ms < 1000 ? undefined : `the engine stood still for ${textOfMs(message.ms)}`;
+      return message.ms < 1000 ? undefined : `the engine stalled for ${textOfMs(message.ms)}`;
     case 'lab-open':
       return holdText(message);
     case 'lab-closed':
@@ -107,6 +107,6 @@ function prefix(status: Status, message: EngineMessage, wall: string): string {
 
 function statusText(status: Status, wall: string): string {
   const steps = [...status.activeSteps].join(', ');
-  const lab = status.labMs === null ? '' : `lab ${labTime(status.labMs)}, `;
-  return `${lab}wall ${wall}: ${status.phase}${steps === '' ? '' : ` (${steps})`}`;
+  const lab = status.labMs === null ? '' : `lab time ${labTime(status.labMs)}, `;
+  return `${lab}elapsed ${wall}: ${status.phase}${steps === '' ? '' : ` (${steps})`}`;
 }
