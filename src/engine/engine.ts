@@ -75,7 +75,7 @@ export async function runEngine(file: EngineFile, directory: string, outer: Oute
   await run.nodeFaults.undoAll();
   run.programs.stop();
   stopBeating();
-  run.abort.abort(new ChaosError('interrupted', 'the run is over'));
+  run.abort.abort(new ChaosError('interrupted', 'the run has ended'));
   const endNs = room.now();
   log.add(endNs, { type: 'phase', phase: 'tear-down' });
   log.add(endNs, { type: 'run-ended', reason, ...(message !== undefined && { message }) });
@@ -161,7 +161,10 @@ async function setUp(run: Run): Promise<StartedLab> {
   log.add(room.now(), { type: 'phase', phase: 'set-up' });
   run.board.declareAll(room.now());
   await run.timeline.prepare();
-  outer.tell({ type: 'progress', text: `raising ${plan.topology.nodes.length} nodes` });
+  outer.tell({
+    type: 'progress',
+    text: `starting ${plan.topology.nodes.length} node${plan.topology.nodes.length === 1 ? '' : 's'}`,
+  });
   for (const { node, key, message, otherLab } of saidOnce(
     notHonouredBy(plan.topology, file.driver),
   )) {
@@ -211,7 +214,7 @@ async function execute(run: Run, lab: StartedLab): Promise<RunEndReason> {
 async function becomeReady(run: Run, lab: StartedLab): Promise<boolean> {
   const { room, log, board, outer, abort } = run;
   const { ready } = run.file.plan;
-  outer.tell({ type: 'progress', text: 'waiting until ready' });
+  outer.tell({ type: 'progress', text: 'waiting until the lab is ready' });
   const heldFromNs = await waitUntilHeld({
     conditions: ready.that,
     board,

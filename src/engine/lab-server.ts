@@ -137,7 +137,10 @@ function execute(
   const known = lab.topology.nodes.some((n) => n.name === request.node);
   if (!known) {
     const names = lab.topology.nodes.map((n) => n.name).join(', ');
-    reply({ type: 'error', message: `no node '${request.node}' in this lab; it has: ${names}` });
+    reply({
+      type: 'error',
+      message: `no node '${request.node}' in this lab; available nodes: ${names}`,
+    });
     connection.end();
     return undefined;
   }

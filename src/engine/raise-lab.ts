@@ -45,7 +45,7 @@ export function imagesAtHand(
       ...images,
       directoryOf(layer) {
         const path = paths.get(layer);
-        if (path === undefined) throw new ChaosError('bug', `the layer ${layer} is not at hand`);
+        if (path === undefined) throw new ChaosError('bug', `the layer ${layer} is not available`);
         return path;
       },
     },
@@ -104,14 +104,14 @@ export async function endLab(
   };
   for (const [what, end] of [
     ['the lab', () => lab?.stop()],
-    ['the wire room', () => room.close()],
+    ['the link namespace', () => room.close()],
   ] as const) {
     try {
       await end();
     } catch (error) {
-      say(`${what} did not end in good order: ${messageOf(error)}`);
+      say(`${what} did not shut down cleanly: ${messageOf(error)}`);
     }
   }
   const { failures } = await journal.undo(LAB);
-  for (const failure of failures) say(`not removed: ${failure}`);
+  for (const failure of failures) say(`cleanup failed: ${failure}`);
 }

@@ -44,17 +44,17 @@ export class UndoInEngine implements UndoPlace, EngineUndo {
     const node = this.#node(name);
     if (node.power?.isOn !== false) return Promise.resolve(node);
     const keepsFiles = node.container !== undefined;
-    return Promise.resolve({ absent: true, why: 'has no power', keepsFiles });
+    return Promise.resolve({ absent: true, why: 'is powered off', keepsFiles });
   }
 
   async startService(name: string, service: string): Promise<string> {
     const node = this.#node(name);
     const daemon = serviceOf(node, service);
-    if (daemon.pid !== null) return `${name}: ${service} runs ${pidText(daemon)}`;
+    if (daemon.pid !== null) return `${name}: ${service} is running ${pidText(daemon)}`;
     // it starts with everything else then
-    if (node.power?.isOn === false) return `${name}: has no power`;
+    if (node.power?.isOn === false) return `${name}: is powered off`;
     await daemon.start();
-    return `${name}: ${service} runs again ${pidText(daemon)}`;
+    return `${name}: ${service} restarted ${pidText(daemon)}`;
   }
 
   runWithLog(name: string, argv: readonly string[]): boolean {
@@ -74,7 +74,7 @@ export class UndoInEngine implements UndoPlace, EngineUndo {
   async turnOn(name: string): Promise<string> {
     const node = this.#node(name);
     await node.power?.turnOn();
-    return `${name}: on, ${processesIn(node.netnsFd).length} processes`;
+    return `${name}: powered on, ${processesIn(node.netnsFd).length} processes`;
   }
 
   servicePid(name: string, service: string): number | null {

@@ -79,7 +79,8 @@ export class Watches {
   }
 
   #add(id: string, watch: Watch | undefined): void {
-    if (watch === undefined) throw new ChaosError('bug', `nothing watches for '${id}'`);
+    if (watch === undefined)
+      throw new ChaosError('bug', `no observer or probe was created for '${id}'`);
     this.#watches.push(watch);
     this.#byId.set(id, watch);
   }

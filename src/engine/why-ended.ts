@@ -11,8 +11,8 @@ export function roomFailure(
   { plan }: EngineFile,
 ): Error {
   if (isLimit) return new ChaosError('lab-failed', message);
-  if (plan.topology.attached === undefined) return new Error(`wire room: ${message}`);
-  return new ChaosError('lab-failed', `a node was changed while faults were in it: ${message}`);
+  if (plan.topology.attached === undefined) return new Error(`link namespace: ${message}`);
+  return new ChaosError('lab-failed', `a node was modified while it had active faults: ${message}`);
 }
 
 /** How a run ends that could not go on, and what people are told. */

@@ -70,7 +70,7 @@ export function ownerOf(initPid: number | null, user: string): Owner {
   const named = group === undefined ? undefined : read('group').find(([one]) => one === group)?.[2];
   const gid = group !== undefined && /^\d+$/.test(group) ? group : (named ?? known?.[3] ?? '0');
   if (uid === undefined || (group !== undefined && !/^\d+$/.test(group) && named === undefined)) {
-    throw new Error(`there is no user '${user}' in the node`);
+    throw new Error(`user '${user}' does not exist in the node`);
   }
   return { uid: Number(uid), gid: Number(gid) };
 }
@@ -83,7 +83,7 @@ export function spawnHere(
   owner: Owner = {},
 ): ChildProcess {
   const [program, ...args] = argv;
-  if (program === undefined) throw new RangeError('an empty command line');
+  if (program === undefined) throw new RangeError('the command is empty');
   const pipes = options.stdio === undefined || options.stdio === 'pipe' ? makePipes() : undefined;
   const child = spawn(program, args, {
     ...owner,
@@ -127,9 +127,9 @@ export function killWhen(
 /** Nodes have files of their images, and of the machine those that the lab binds. */
 function noProgram(program: string): string {
   const bind = program.startsWith('/')
-    ? `; one of this machine: binds: [${program}:${program}]`
+    ? `; to use the host's copy, add binds: [${program}:${program}]`
     : '';
-  return `there is no program '${program}' there${bind}`;
+  return `'${program}' was not found in the node${bind}`;
 }
 
 /** Wait for a process, and not for those that it has started; output is kept up to a limit, the rest is dropped. */

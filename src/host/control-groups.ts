@@ -18,7 +18,7 @@ export function controlGroups(wanted: (name: string) => boolean): readonly strin
  * @throws when it does not bear our name; EBUSY: somebody is in it
  */
 export async function removeControlGroup(name: string): Promise<void> {
-  if (!/^chaos-[\w-]+$/.test(name)) throw new Error(`control group ${name}: not ours`);
+  if (!/^chaos-[\w-]+$/.test(name)) throw new Error(`cgroup ${name} was not created by chaos`);
   const paths = controlGroups((each) => each === name);
   for (const path of paths) {
     for (let tries = 1; existsSync(path); tries++) {

@@ -9,14 +9,21 @@ import { ChaosError } from '../errors.ts';
 export function decodeText(bytes: Uint8Array, file: string): string {
   const marked = MARKS.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte));
   if (marked?.encoding === 'utf-32') {
-    throw refusal(file, '', 'the file is UTF-32', `save it as UTF-8, or: ${iconv('UTF-32', file)}`);
+    throw refusal(
+      file,
+      '',
+      'the file is encoded as UTF-32',
+      `save it as UTF-8, or run: ${iconv('UTF-32', file)}`,
+    );
   }
   const encoding = marked?.encoding ?? (looksLikeUtf16(bytes) || 'utf-8');
   const text = decoded(bytes, encoding);
   if (text === undefined) throw notText(bytes, file, encoding);
   const nul = text.indexOf('\0');
   if (nul < 0) return text;
-  const { message, hint } = whatItIs(bytes) ?? { message: 'a NUL byte: this is no text file' };
+  const { message, hint } = whatItIs(bytes) ?? {
+    message: 'this is not a text file: it contains a NUL byte',
+  };
   throw refusal(file, text.slice(0, nul), message, hint);
 }
 
@@ -61,20 +68,24 @@ function notText(bytes: Uint8Array, file: string, encoding: Encoding): ChaosErro
   const lossy = new TextDecoder(encoding).decode(bytes);
   if (encoding !== 'utf-8') {
     const before = lossy.slice(0, Math.max(0, lossy.indexOf('\uFFFD')));
-    return refusal(file, before, `${encoding.toUpperCase()} that is damaged here: was it cut off?`);
+    return refusal(
+      file,
+      before,
+      `invalid ${encoding.toUpperCase()} data; the file may be truncated`,
+    );
   }
   const { before, byte } = firstWrong(bytes, lossy);
   const hex = `byte 0x${byte.toString(16).toUpperCase()}`;
   const letter = HIGH_CONTROLS[byte - 0x80] ?? String.fromCharCode(byte);
   if (letter === ' ') {
-    const hint = `save it as UTF-8, or: ${iconv('ITS-CODE-PAGE', file)} (iconv -l lists them)`;
+    const hint = `save it as UTF-8, or run: ${iconv('ITS-CODE-PAGE', file)} (iconv -l lists the code pages)`;
     return refusal(file, before, `the file is not UTF-8: ${hex}`, hint);
   }
   return refusal(
     file,
     before,
     `the file is not UTF-8: ${hex}, which is '${letter}' in Windows-1252 (Latin-1)`,
-    `save it as UTF-8, or, if that is its code page: ${iconv('WINDOWS-1252', file)}`,
+    `save it as UTF-8, or if the file uses that code page, run: ${iconv('WINDOWS-1252', file)}`,
   );
 }
 
@@ -107,14 +118,14 @@ const KINDS: readonly { readonly starts: string; readonly what: string; readonly
   [
     {
       starts: 'PK\x03\x04',
-      what: 'a ZIP archive, such as .xlsx and .ods are',
+      what: 'a ZIP archive (such as .xlsx or .ods)',
       hint: 'save the table as CSV',
     },
     { starts: '\xD0\xCF\x11\xE0', what: 'an old Excel workbook', hint: 'save the table as CSV' },
-    { starts: '\x1F\x8B', what: 'compressed (gzip)', hint: 'unpack it first: gunzip' },
-    { starts: '%PDF', what: 'a PDF', hint: 'a text file is expected' },
-    { starts: '\x89PNG', what: 'a PNG image', hint: 'a text file is expected' },
-    { starts: '\x7FELF', what: 'a program', hint: 'a text file is expected' },
+    { starts: '\x1F\x8B', what: 'a gzip file', hint: 'decompress it first with gunzip' },
+    { starts: '%PDF', what: 'a PDF', hint: 'pass a text file' },
+    { starts: '\x89PNG', what: 'a PNG image', hint: 'pass a text file' },
+    { starts: '\x7FELF', what: 'an executable', hint: 'pass a text file' },
   ];
 
 function whatItIs(
@@ -123,7 +134,7 @@ function whatItIs(
   const found = KINDS.find(({ starts }) =>
     Buffer.from(starts, 'latin1').every((byte, index) => bytes[index] === byte),
   );
-  return found && { message: `this is no text file, but ${found.what}`, hint: found.hint };
+  return found && { message: `this is ${found.what}, not a text file`, hint: found.hint };
 }
 
 function iconv(encoding: string, file: string): string {
@@ -133,7 +144,7 @@ function iconv(encoding: string, file: string): string {
 function refusal(file: string, before: string, message: string, hint?: string): ChaosError {
   const lines = before.split(/\r\n|\n|\r/u);
   const position = { file, line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
-  return new ChaosError('invalid', `${file} can't be read`, {
+  return new ChaosError('invalid', `cannot read ${file}`, {
     problems: [{ position, message, ...(hint !== undefined && { hint }) }],
   });
 }

@@ -18,7 +18,7 @@ export function attributeOf(path: string, name: string): Buffer | undefined {
 
 export function removeAttribute(path: string, name: string): void {
   if (libcAttributes.lremovexattr(path, name) >= 0) return;
-  throw new Error(`cannot take ${name} from ${path}: ${errnoName(lastErrno())}`);
+  throw new Error(`cannot remove the attribute ${name} from ${path}: ${errnoName(lastErrno())}`);
 }
 
 /** @throws SystemCallError where the file system has none, or this user may not */

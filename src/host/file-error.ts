@@ -19,29 +19,41 @@ const both = (code: ErrorCode, says: string, hint?: string): Reason => ({
 /** What the kernel says of files that users name, and of their machine: none of it is a bug of ours. */
 const REASONS: Readonly<Record<string, Reason>> = {
   ENOENT: both('not-found', 'does not exist'),
-  ENOTDIR: both('not-found', 'does not exist: a part of its path is a file'),
+  ENOTDIR: both('not-found', 'does not exist: part of its path is a file, not a directory'),
   EISDIR: both('not-found', 'is a directory'),
-  ELOOP: both('not-found', 'is a symbolic link that goes round in a circle'),
-  ENAMETOOLONG: both('usage', 'has too long a name'),
-  ENXIO: both('not-found', 'is a device or a socket that nobody answers'),
-  ENODEV: both('not-found', 'is a device that is not there'),
-  EACCES: { says: 'is not permitted to this user', read: 'not-found', write: 'cannot-run-here' },
-  EPERM: { says: 'is not permitted to this user', read: 'not-found', write: 'cannot-run-here' },
-  EROFS: both('cannot-run-here', 'is on a file system that is read-only'),
+  ELOOP: both('not-found', 'is a symbolic link loop'),
+  ENAMETOOLONG: both('usage', 'has a name that is too long'),
+  ENXIO: both('not-found', 'is a socket or an unavailable device'),
+  ENODEV: both('not-found', 'refers to a device that does not exist'),
+  EACCES: {
+    says: 'is not accessible: permission denied',
+    read: 'not-found',
+    write: 'cannot-run-here',
+  },
+  EPERM: {
+    says: 'is not accessible: permission denied',
+    read: 'not-found',
+    write: 'cannot-run-here',
+  },
+  EROFS: both('cannot-run-here', 'is on a read-only file system'),
   EBUSY: both('cannot-run-here', 'is in use'),
   ETXTBSY: both('cannot-run-here', 'is in use'),
-  ESTALE: both('cannot-run-here', 'is on a file server that has lost it'),
-  EIO: both('cannot-run-here', 'is damaged: the disk or the file server gave an error'),
+  ESTALE: both('cannot-run-here', 'is no longer available on its file server (stale file handle)'),
+  EIO: both('cannot-run-here', 'is not accessible: the disk or file server reported an I/O error'),
   EMFILE: both('cannot-run-here', 'too many files are open', 'raise the limit: ulimit -n 4096'),
-  ENFILE: both('cannot-run-here', 'the machine has too many files open', 'sysctl fs.file-max'),
+  ENFILE: both(
+    'cannot-run-here',
+    'the machine has too many files open',
+    'check the limit: sysctl fs.file-max',
+  ),
   EFBIG: both(
     'cannot-run-here',
-    'would be larger than a file may be here',
-    'the limit: ulimit -f; none: ulimit -f unlimited',
+    'would exceed the file size limit',
+    'show the limit with ulimit -f, or remove it with ulimit -f unlimited',
   ),
   ENOSPC: both('cannot-run-here', 'no space left'),
-  EDQUOT: both('cannot-run-here', 'the quota is used up'),
-  ENOMEM: both('cannot-run-here', 'no memory left'),
+  EDQUOT: both('cannot-run-here', 'disk quota exceeded'),
+  ENOMEM: both('cannot-run-here', 'out of memory'),
 };
 
 /** Sentences of their own: their subject is not the file. */
@@ -74,5 +86,5 @@ function otherError(cause: NodeJS.ErrnoException): ChaosError | undefined {
   const { code, errno, syscall, path } = cause;
   if (code === undefined || errno === undefined || syscall === undefined) return undefined;
   if (path === undefined || code === 'EEXIST' || code === 'ENOTEMPTY') return undefined;
-  return new ChaosError('cannot-run-here', `${path}: ${syscall} gives ${code}`, { cause });
+  return new ChaosError('cannot-run-here', `${path}: ${syscall} failed with ${code}`, { cause });
 }

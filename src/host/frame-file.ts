@@ -107,9 +107,13 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
       let at = 0;
       while (at + HEADER_BYTES <= length) {
         if (!isHeader(piece, at)) {
-          throw new ChaosError('invalid', `${path} is damaged: it holds what is no frame`, {
-            hint: 'without this file a run in the warp clock is made again for its frames',
-          });
+          throw new ChaosError(
+            'invalid',
+            `${path} is corrupt: it contains an invalid packet record`,
+            {
+              hint: 'if the run used the warp clock, delete this file and chaos repeats the run to capture its packets',
+            },
+          );
         }
         const next = at + HEADER_BYTES + piece.readUInt32LE(at + 8);
         if (next > length) break;

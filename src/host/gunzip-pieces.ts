@@ -39,7 +39,7 @@ export function* gunzipPieces(path: string): Generator<Buffer, undefined> {
     let given = 0;
     for (let slot = 0; ; slot = (slot + 1) % SLOTS) {
       if (Atomics.wait(states, slot * 2, SLOT.empty, LONGEST_WAIT_MS) === 'timed-out') {
-        throw new ChaosError('cannot-run-here', `nothing came of ${path} for 5 minutes`);
+        throw new ChaosError('cannot-run-here', `reading ${path} timed out: no data for 5 minutes`);
       }
       const state = Atomics.load(states, slot * 2);
       const start = slot * SLOT_BYTES;
@@ -48,7 +48,9 @@ export function* gunzipPieces(path: string): Generator<Buffer, undefined> {
       if (state === SLOT.failed) throw errorOf(piece, path);
       given += piece.length;
       if (given > most) {
-        throw new GzipDamage(`it would be more than ${String(MOST_TIMES)} times its size`);
+        throw new GzipDamage(
+          `it would expand to more than ${String(MOST_TIMES)} times its compressed size`,
+        );
       }
       yield piece;
       Atomics.store(states, slot * 2, SLOT.empty);

@@ -27,7 +27,7 @@ function isDirectory(path: string): boolean {
   try {
     const found = statSync(path, { throwIfNoEntry: false });
     if (found !== undefined && !found.isDirectory()) {
-      throw new ChaosError('usage', `${path} is a file, and no directory`);
+      throw new ChaosError('usage', `${path} is a file, not a directory`);
     }
     return found !== undefined;
   } catch (cause) {
@@ -39,18 +39,18 @@ function isDirectory(path: string): boolean {
 function notMade(path: string, level: string, cause: unknown): ChaosError {
   const { code = '?' } = cause as NodeJS.ErrnoException;
   const where = resolve(path) === level ? '' : ` (${level})`;
-  const about = `the directory ${path} cannot be made${where}: ${reasons[code] ?? code}`;
+  const about = `cannot create the directory ${path}${where}: ${reasons[code] ?? code}`;
   const isOfTheName = code === 'ENAMETOOLONG' || code === 'ELOOP';
   return new ChaosError(isOfTheName ? 'usage' : 'cannot-run-here', about, { cause });
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  EACCES: 'no permission',
-  EPERM: 'not allowed',
+  EACCES: 'permission denied',
+  EPERM: 'operation not permitted',
   EROFS: 'the file system is read-only',
   ENOSPC: 'no space left',
-  EDQUOT: 'the quota is used up',
-  ENOENT: 'no directory can be made there',
+  EDQUOT: 'disk quota exceeded',
+  ENOENT: 'directories cannot be created at that location',
   ENAMETOOLONG: 'the name is too long',
-  ELOOP: 'a symbolic link goes round in a circle',
+  ELOOP: 'the path contains a symbolic link loop',
 };

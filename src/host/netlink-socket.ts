@@ -144,8 +144,8 @@ export class NetlinkSocket {
     const bytes = String(data.length);
     throw new ChaosError(
       'cannot-run-here',
-      `${bytes} bytes of rules change in one step, and a socket of this user takes less (net.core.wmem_max)`,
-      { hint: `--kernel embedded, or as root: sysctl -w net.core.wmem_max=${bytes}` },
+      `one step changes ${bytes} bytes of rules, which exceeds this user's socket buffer limit (net.core.wmem_max)`,
+      { hint: `use --kernel embedded, or run as root: sysctl -w net.core.wmem_max=${bytes}` },
     );
   }
 

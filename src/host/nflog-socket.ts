@@ -131,7 +131,7 @@ function withTag(payload: Buffer, vlan: Buffer | undefined): Buffer {
 function configure(group: number, attributes: readonly Buffer[]): NetlinkRequest {
   const header = Buffer.of(0, 0, group >> 8, group & 0xff);
   return {
-    about: `hear log group ${String(group)}`,
+    about: `subscribe to log group ${String(group)}`,
     type: (SUBSYS_ULOG << 8) | NFULNL_MSG.CONFIG,
     flags: 0,
     body: Buffer.concat([header, ...attributes]),

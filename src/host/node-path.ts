@@ -11,11 +11,11 @@ export function nodePath(
   node: { readonly name: string; readonly initPid: number | null },
   path: string,
 ): string {
-  if (node.initPid === null) throw new Error(`${node.name} has no files of its own`);
+  if (node.initPid === null) throw new Error(`${node.name} has no separate file system`);
   const seen = pathInRoot(`/proc/${node.initPid}/root`, path);
   const same = statSync(existingDirectory(path)).dev;
   if (statSync(existingDirectory(seen)).dev === same) {
-    throw new Error(`${node.name}: ${path} is not the node's own, but the machine's`);
+    throw new Error(`${node.name}: ${path} belongs to the host, not to the node`);
   }
   return seen;
 }

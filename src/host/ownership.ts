@@ -110,13 +110,13 @@ export function ownerName(uid: number): string {
 
 function notOurs(path: string, found: Stats): ChaosError {
   if (isOurs(found) && found.isDirectory()) {
-    return new ChaosError('cannot-run-here', `other users may write to ${path}`, {
+    return new ChaosError('cannot-run-here', `${path} is writable by other users`, {
       hint: `chmod go-w ${path}`,
     });
   }
   const isLink = found.isSymbolicLink() || (found.isFile() && found.nlink > 1);
   const kind = isLink ? 'link' : found.isDirectory() ? 'directory' : 'file';
-  const about = `${path} is a ${kind} of ${ownerName(found.uid)}, and not used`;
+  const about = `cannot use ${path}: it is a ${kind} owned by ${ownerName(found.uid)}`;
   const mayMove = process.geteuid?.() === 0 || isOurs(found) || isOurs(statSync(dirname(path)));
   return new ChaosError('cannot-run-here', about, {
     hint: mayMove ? `mv ${path} ${path}.old` : 'export XDG_RUNTIME_DIR=$(mktemp -d)',

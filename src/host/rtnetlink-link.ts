@@ -111,7 +111,7 @@ export function createDummy(end: VethEnd): NetlinkRequest {
 
 export function setLinkUp(index: number, up: boolean, about: string): NetlinkRequest {
   return {
-    about: `${up ? 'raise' : 'take down'} ${about}`,
+    about: `${up ? 'bring up' : 'take down'} ${about}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: interfaceHeader(index, up ? IFF_UP : 0, IFF_UP),
@@ -167,7 +167,7 @@ export function takeLink(
   to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>,
 ): NetlinkRequest {
   return {
-    about: `take ${to.name}`,
+    about: `move ${to.name}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: Buffer.concat([
@@ -199,7 +199,7 @@ export function dumpLinks(nsid?: number): NetlinkRequest {
  */
 export function getLink(index: number, nsid: number | undefined, about: string): NetlinkRequest {
   return {
-    about: `look at ${about}`,
+    about: `query ${about}`,
     type: RTM_LINK.GET,
     flags: 0,
     body: Buffer.concat([

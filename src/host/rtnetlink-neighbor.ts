@@ -48,7 +48,7 @@ export function listNeighbors(): readonly NeighborMessage[] {
 function dumpNeighbors(family: number): NetlinkRequest {
   const body = Buffer.alloc(HEADER.bytes);
   body.writeUInt8(family, HEADER.family);
-  return { about: 'list neighbours', type: RTM_NEIGHBOR.GET, flags: 0, body };
+  return { about: 'list neighbors', type: RTM_NEIGHBOR.GET, flags: 0, body };
 }
 
 /** None for a message that tells of no change. */

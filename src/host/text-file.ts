@@ -67,8 +67,8 @@ function refuseOthers(file: number, name: string): void {
   const what = found.isDirectory()
     ? 'a directory'
     : found.isFIFO()
-      ? 'a named pipe, and no file'
-      : 'a device, and no file';
+      ? 'a named pipe, not a regular file'
+      : 'a device, not a regular file';
   throw new ChaosError('not-found', `${name} is ${what}`);
 }
 

@@ -117,7 +117,7 @@ function spawn(
     );
     if (errno !== 0) {
       const code = errnoName(errno);
-      const what = errno === ERRNO.ENOENT ? 'there is no such program' : code;
+      const what = errno === ERRNO.ENOENT ? 'program not found' : code;
       throw Object.assign(new Error(`${path}: ${what}`), { code, errno });
     }
     return pid.readInt32LE();

@@ -38,7 +38,7 @@ export interface BuildOrder {
 /** Builds images of ours, as root of the sandbox. */
 export async function buildLayers(place: Place, order: BuildOrder, say: Say): Promise<void> {
   const { release } = order;
-  say(`${release}: reading what the archive has`);
+  say(`${release}: reading the package lists`);
   const locks = order.names.map((name) => packageLock(release, name));
   const wanted = { locks, times: lockTimes(release, order.names) };
   const apt = await readArchive(join(place.work, 'apt'), release, wanted, (line) => {

@@ -36,13 +36,13 @@ export interface PackagesOrder extends WantedPackages {
 export async function buildPackages(place: Place, order: PackagesOrder, say: Say): Promise<void> {
   const { below, packages, locked } = order;
   const own = ownNameOf(nameOf(below));
-  if (own === undefined) throw new Error(`${below.name} is no image of ours`);
+  if (own === undefined) throw new Error(`${below.name} is not a built-in image`);
   const { release } = own;
   const name = nameWith(order);
   const tell: Say = (line) => {
     say(`${release}: ${name}: ${line}`);
   };
-  tell('reading what the archive has');
+  tell('reading the package lists');
   const lock = packageLock(release, below.name);
   const times = [
     ...Object.values(locked).flatMap(({ lockedAt }) => lockedAt ?? []),
@@ -88,7 +88,7 @@ async function takeLayerBelow(place: Place, directory: string): Promise<void> {
   const copy = join(place.work, digest);
   const argv = ['--recursive', '--no-dereference', '--preserve=mode,timestamps,links'];
   await execa('cp', [...argv, '--reflink=auto', '--', directory, copy]);
-  if (layerDigest(copy) !== digest) throw new Error(`${directory} is not what it was`);
+  if (layerDigest(copy) !== digest) throw new Error(`${directory} does not match its digest`);
   await keepLayer(place, copy, digest);
 }
 
@@ -98,9 +98,9 @@ function requireLocked(added: LockedPackages, { locked, ...wanted }: PackagesOrd
   if (first === undefined) return;
   const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;
   const image = nameOf({ name: nameWith(wanted), release: wanted.below.release });
-  const message = `the archive has ${first.name} ${first.found.version}, and the locked ${first.locked.version} is gone or does not fit the image`;
+  const message = `the Debian archive has ${first.name} ${first.found.version}, but the locked version ${first.locked.version} is unavailable or incompatible with the image`;
   throw new ChaosError('cannot-run-here', `${message}${others}`, {
-    hint: `CHAOS_DEBIAN_SNAPSHOT=1 gets the locked versions from Debian's snapshot archive; chaos lab lock LAB locks the current ones; or on a machine that has the image: chaos images export FILE ${image}, and here: chaos images import FILE`,
+    hint: `set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive, or lock the current versions with chaos lab lock LAB. You can also run chaos images export FILE ${image} on a machine that has the image, then chaos images import FILE here`,
   });
 }
 

@@ -34,7 +34,7 @@ export async function buildTrial(place: Place): Promise<void> {
     await execa(at('true'));
   });
   const idsHint = `an image needs ${String(NOBODY + 2)} subordinate IDs in /etc/subuid and /etc/subgid; or ${OTHER_DISK}`;
-  await step('files cannot be given to the users of an image', idsHint, () => {
+  await step("cannot change file ownership to the image's users", idsHint, () => {
     chownSync(at('true'), NOBODY, NOBODY);
   });
   await step('an overlay cannot be mounted in the cache directory', OTHER_DISK, () => {

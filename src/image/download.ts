@@ -35,14 +35,16 @@ export async function download(apt: Apt, wanted: Download, say: Say): Promise<Lo
     .map((one) => ({ ...one, sha256: sha256Of(join(apt.archives, one.file)) }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   if (files.length !== Object.keys(installs).length) {
-    throw new Error('apt did not download every package that it chose');
+    throw new Error('apt did not download all selected packages');
   }
   const locked = { ...builtInLock, ...labLock };
   // The packages that a lab adds are not expected to be locked yet.
   const compared = labLock ? files.filter(({ name }) => Object.hasOwn(locked, name)) : files;
   const { others, wrong } = compareWithLock(compared, { packages: locked });
   if (wrong.length > 0) {
-    throw new Error(`the archive gave other files than the locked ones:\n${wrong.join('\n')}`);
+    throw new Error(
+      `downloaded packages do not match their locked checksums:\n${wrong.join('\n')}`,
+    );
   }
   if (others.length > 0) {
     const optIn =

@@ -44,9 +44,13 @@ export async function ensureWithPackages(
   await inStore(options, decide, isDone);
   const made = find();
   if (made !== undefined) return made;
-  throw new ChaosError('cannot-run-here', `the image ${nameWith(wanted)} is gone again`, {
-    hint: 'chaos images list',
-  });
+  throw new ChaosError(
+    'cannot-run-here',
+    `the image ${nameWith(wanted)} was removed right after it was built`,
+    {
+      hint: 'chaos images list',
+    },
+  );
 }
 
 /** Without a lock there may be several, with other versions. */

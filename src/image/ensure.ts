@@ -30,9 +30,13 @@ export async function ensureTrees(
   return asked.map((one) => {
     const tree = currentTree(one, options) ?? anyTree(one, options);
     if (tree !== undefined) return tree;
-    throw new ChaosError('cannot-run-here', `the image ${one.name} is gone again`, {
-      hint: 'chaos images list',
-    });
+    throw new ChaosError(
+      'cannot-run-here',
+      `the image ${one.name} was removed right after it was built`,
+      {
+        hint: 'chaos images list',
+      },
+    );
   });
 }
 
@@ -58,7 +62,7 @@ async function makeMissing(
   } catch (error) {
     const older = missing().every((name) => anyTree({ name, release }, options) !== undefined);
     if (!(error instanceof ChaosError) || error.code === 'interrupted' || !older) throw error;
-    options.progress(`${error.message}: taking those of another version of chaos`);
+    options.progress(`${error.message}; using images built by another version of chaos`);
   }
 }
 
@@ -74,7 +78,7 @@ async function takePrebuilt(
     const trees = JSON.parse(readFileSync(contents, 'utf8')) as readonly ImageTree[];
     const has = (name: string): boolean => trees.some(isCurrent({ name, release }));
     if (!missing().some(has)) continue;
-    options.progress(`unpacking those that are ready made, of ${directory}`);
+    options.progress(`unpacking prebuilt images from ${directory}`);
     const file = join(directory, 'images.tar');
     await inStore(options, () => (missing().some(has) ? { act: 'import', file } : undefined));
   }
@@ -83,8 +87,8 @@ async function takePrebuilt(
 function requireOwnName(text: string): OwnName {
   const name = ownNameOf(text);
   if (name !== undefined) return name;
-  throw new ChaosError('not-found', `no image of ours is called '${text}'`, {
-    hint: `there are ${Object.keys(RECIPES).join(', ')}`,
+  throw new ChaosError('not-found', `unknown built-in image '${text}'`, {
+    hint: `built-in images: ${Object.keys(RECIPES).join(', ')}`,
   });
 }
 

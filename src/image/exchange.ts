@@ -62,7 +62,7 @@ export async function exportTrees(place: Place, { file, trees }: ExportOrder): P
 
 async function copyForArchive(place: Place, digest: string): Promise<void> {
   if ((await plainCopy(place, digest)) !== undefined) return;
-  throw new ChaosError('cannot-run-here', `layer ${digest} has been changed since it was made`, {
+  throw new ChaosError('cannot-run-here', `layer ${digest} was modified after it was built`, {
     hint: 'chaos images build',
   });
 }
@@ -101,11 +101,11 @@ function isPlain(layer: string): boolean {
 
 function readContents(path: string): readonly ImageTree[] {
   // a link would have this read, and a message quote, any file of the machine
-  if (!lstatSync(path).isFile()) throw new Error(`${CONTENTS} is no file`);
+  if (!lstatSync(path).isFile()) throw new Error(`${CONTENTS} is not a regular file`);
   try {
     return z.array(treeSchema).parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch {
-    throw new Error(`${CONTENTS} is not as chaos images export writes it`);
+    throw new Error(`${CONTENTS} is not in the format of chaos images export`);
   }
 }
 
@@ -113,13 +113,13 @@ function readContents(path: string): readonly ImageTree[] {
 function checkLayer({ ownsAll }: Place, directory: string): void {
   const digest = basename(directory);
   const stats = lstatSync(directory, { throwIfNoEntry: false });
-  if (stats === undefined) throw new Error(`layer ${digest} is not in it`);
-  if (!stats.isDirectory()) throw new Error(`layer ${digest} is no directory`);
+  if (stats === undefined) throw new Error(`layer ${digest} is missing from the archive`);
+  if (!stats.isDirectory()) throw new Error(`layer ${digest} is not a directory`);
   if (!ownsAll && !isPlain(directory)) {
     throw new ChaosError('cannot-run-here', `files of layer ${digest} belong to several users`, {
-      hint: 'give this user sub-ids, or export it again with this version of chaos',
+      hint: 'give this user subordinate UIDs and GIDs, or export the image again with this version of chaos',
     });
   }
   const found = layerDigest(directory);
-  if (found !== digest) throw new Error(`layer ${digest} has been changed: it is ${found}`);
+  if (found !== digest) throw new Error(`layer ${digest} was modified: its digest is now ${found}`);
 }

@@ -28,8 +28,9 @@ export class ImageMap {
     const unused = [...this.#entries.keys()].find((from) => !this.#used.has(from));
     if (unused === undefined) return;
     const near = nearName(unused, this.#seen);
-    throw new ChaosError('usage', `no node of ${file} has the image '${unused}'`, {
-      hint: near === undefined ? `it has ${[...this.#seen].join(', ')}` : `did you mean ${near}?`,
+    throw new ChaosError('usage', `no node in ${file} uses the image '${unused}'`, {
+      hint:
+        near === undefined ? `the lab uses ${[...this.#seen].join(', ')}` : `did you mean ${near}?`,
     });
   }
 }

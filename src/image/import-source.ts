@@ -35,8 +35,8 @@ export async function importOrder(
     return images === 'ours' ? { act: 'import', file: path } : { act: 'pull', images };
   }
   if (!isReference(name) || ownNameOf(name) !== undefined) {
-    throw new ChaosError('usage', `--as: '${name}' is no name for an image of other people`, {
-      hint: '--as acme/router:7',
+    throw new ChaosError('usage', `--as: '${name}' is not a valid name for a third-party image`, {
+      hint: 'for example: --as acme/router:7',
     });
   }
   // an image may have several tags
@@ -44,15 +44,16 @@ export async function importOrder(
   if (first !== undefined && others.every(({ source }) => source === first.source)) {
     return { act: 'pull', images: [{ ...first, name }] };
   }
-  const there = images === 'ours' ? 'those of ours' : images.map((image) => image.name).join(', ');
-  throw new ChaosError('usage', `--as names a single image, and ${path} has ${there}`, {
+  const there =
+    images === 'ours' ? 'images exported by chaos' : images.map((image) => image.name).join(', ');
+  throw new ChaosError('usage', `--as needs a single image, but ${path} contains ${there}`, {
     hint: `chaos images import ${path}`,
   });
 }
 
 async function imagesIn(path: string): Promise<readonly PulledImage[] | 'ours'> {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new ChaosError('not-found', `there is no ${path}`);
+  if (stats === undefined) throw new ChaosError('not-found', `${path} does not exist`);
   if (stats.isDirectory()) {
     const index = join(path, 'index.json');
     if (!existsSync(index)) throw noImages(path);
@@ -106,7 +107,7 @@ function nameOfFile(path: string): string {
 }
 
 function noImages(path: string): ChaosError {
-  return new ChaosError('invalid', `${path} has no images in it`, {
-    hint: 'an archive of chaos images export or docker save, or an OCI layout',
+  return new ChaosError('invalid', `${path} contains no images`, {
+    hint: 'pass an archive from chaos images export or docker save, or an OCI layout',
   });
 }

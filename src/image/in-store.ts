@@ -82,7 +82,9 @@ async function renewOldLayers(store: string, options: StoreOptions): Promise<voi
   );
   try {
     if (directories.length === 0) return;
-    options.progress('making layers of an earlier version safe for every user');
+    options.progress(
+      'converting layers from an earlier version so that all users can use them safely',
+    );
     const digests = directories.map((path) => basename(path));
     await actIn(store, { act: 'renew', layers: digests }, options);
   } catch (error) {
@@ -166,7 +168,7 @@ async function lockStore(
       closeSync(fd);
       throw new ChaosError('cannot-run-here', `cannot lock ${store} (${outcome})`);
     }
-    if (tries === 0) progress('somebody else is making images: waiting for them');
+    if (tries === 0) progress('waiting for another process that is building images');
     await sleep(RETRY_MS);
     const isStopped = signal?.aborted === true;
     if (!isStopped && !isDone()) continue;

@@ -18,8 +18,8 @@ export function holdLayers(directories: readonly string[]): Disposable {
     if (fd !== undefined) held.push(fd);
     if (fd !== undefined && shareLock(fd) !== 'taken' && isStillThere(directory, fd)) continue;
     letGo();
-    throw new ChaosError('cannot-run-here', 'an image of the lab is being removed', {
-      hint: 'again, when that is done: one of ours is then made anew',
+    throw new ChaosError('cannot-run-here', 'an image that the lab needs is being removed', {
+      hint: 'try again when the removal has finished; built-in images are rebuilt automatically',
     });
   }
   return { [Symbol.dispose]: letGo };
@@ -67,8 +67,10 @@ export function lockUnused(directories: readonly string[], others: readonly stri
   free();
   throw new ChaosError(
     'cannot-run-here',
-    `in use by ${[...users].join(', ') || 'another process'}`,
-    { hint: 'chaos lab list; then chaos lab down NAME, or wait for the run to end' },
+    `the image is in use by ${[...users].join(', ') || 'another process'}`,
+    {
+      hint: 'chaos lab list shows the running labs; stop the lab with chaos lab down NAME, or wait for the run to end',
+    },
   );
 }
 

@@ -31,5 +31,5 @@ export function keepTree({ images, work }: Place, tree: ImageTree, say: Say): vo
   renameSync(join(work, 'tree.json'), file);
   const replaced = before.layers.at(-1) ?? '';
   const isAnother = before.layers.join() !== tree.layers.join();
-  say(`${nameOf(tree)} is there${isAnother ? `, and replaces ${replaced}` : ''}`);
+  say(`${nameOf(tree)} is ready${isAnother ? ` and replaces ${replaced}` : ''}`);
 }

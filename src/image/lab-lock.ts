@@ -94,9 +94,9 @@ function readLockFile(file: string | undefined): LabLock {
     position: document.positionOf(path),
     message,
   }));
-  throw new ChaosError('invalid', `${file} is not as chaos writes it`, {
+  throw new ChaosError('invalid', `${file} is not a valid lock file`, {
     problems,
-    hint: `rm ${file}; the next run locks what the archive has then`,
+    hint: `rm ${file}; the next run then locks the current package versions`,
   });
 }
 
@@ -152,7 +152,9 @@ export function writeLabLock(
       `${JSON.stringify({ format: FORMAT, packages: sorted(packages) }, null, 2)}\n`,
     );
     renameSync(temporary, file);
-    say(`${file} has their versions: with it in your repository, every machine takes the same`);
+    say(
+      `locked the package versions in ${file}; commit it so that every machine uses the same versions`,
+    );
   } catch (error) {
     if (exists(temporary)) rmSync(temporary);
     const failure = `cannot write ${file} (${(error as NodeJS.ErrnoException).code ?? messageOf(error)})`;

@@ -72,7 +72,9 @@ export function* layerFiles(root: string): Generator<LayerFile> {
         : (listed.get(name) ?? { mode: stats.mode, uid: 0, gid: 0 });
     const type = typeOf(attributes);
     if (type !== typeOf(stats) && !(type === 'special' && stats.isFile())) {
-      throw new Error(`${ATTRIBUTES_FILE}: ${JSON.stringify(name)} is of another type on the disk`);
+      throw new Error(
+        `${ATTRIBUTES_FILE}: ${JSON.stringify(name)} has a different file type on disk`,
+      );
     }
     yield { path, name, stats, attributes };
   }
@@ -111,7 +113,7 @@ export function parseAttributes(text: string): ReadonlyMap<string, FileAttribute
     entries.map(([name, value]) => {
       const { mode, ...others } = (value ?? {}) as Readonly<Record<string, unknown>>;
       if (!isPathInside(name) || !isMode(mode) || !Object.entries(others).every(isOther)) {
-        throw new Error(`${ATTRIBUTES_FILE}: ${JSON.stringify(name)} is not as chaos writes it`);
+        throw new Error(`${ATTRIBUTES_FILE}: invalid entry ${JSON.stringify(name)}`);
       }
       return [name, { ...others, mode: Number.parseInt(mode, 8) } as FileAttributes];
     }),

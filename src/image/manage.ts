@@ -52,7 +52,7 @@ export function findTrees(
     if (found !== undefined) return found;
     const there = trees.flatMap(({ tree }) => [nameOf(tree), tree.name]);
     const near = nearName(name, there);
-    throw new ChaosError('not-found', `the image ${name} is not here`, {
+    throw new ChaosError('not-found', `the image ${name} was not found on this machine`, {
       hint: near === undefined ? 'chaos images list' : `did you mean ${near}?`,
     });
   });
@@ -79,7 +79,7 @@ function pulledImage(reference: string): PulledImage {
     return { name, source: `docker://${asked}`, isLocal: isOnLoopback(name) };
   }
   const [transport, path = ''] = reference.split(/:(.*)/s);
-  throw new ChaosError('usage', `'${reference}' is no image in a registry`, {
+  throw new ChaosError('usage', `'${reference}' is not a registry image reference`, {
     hint: FILE_TRANSPORTS.includes(transport ?? '')
       ? `chaos images import ${path}`
       : cureOfName(name),
@@ -119,17 +119,21 @@ export async function exportImages(
   const all = listTrees(options.environment);
   const chosen = names.length === 0 ? all : findTrees(names, all);
   if (chosen.length === 0) {
-    throw new ChaosError('not-found', 'there are no images here', { hint: 'chaos images build' });
+    throw new ChaosError('not-found', 'this machine has no images', { hint: 'chaos images build' });
   }
   const [store = '', another] = new Set(chosen.map((one) => one.store));
   if (another !== undefined) {
-    throw new ChaosError('usage', `these images are in two stores, ${store} and ${another}`, {
-      hint: 'name those of one: chaos images list',
-    });
+    throw new ChaosError(
+      'usage',
+      `cannot export from two image stores at once: ${store} and ${another}`,
+      {
+        hint: 'name images from one store only; see chaos images list',
+      },
+    );
   }
   const file = resolve(path);
   if (!existsSync(dirname(file))) {
-    throw new ChaosError('not-found', `there is no directory ${dirname(file)}`);
+    throw new ChaosError('not-found', `the directory ${dirname(file)} does not exist`);
   }
   const trees = chosen.map(({ tree }) => tree);
   await readStore(store, dirname(file), { act: 'export', file, trees }, options);
@@ -142,7 +146,7 @@ export async function removeImages(names: readonly string[], options: StoreOptio
     if (store === own) return tree;
     throw new ChaosError(
       'cannot-run-here',
-      `${nameOf(tree)} belongs to all users: ${dirname(store)}`,
+      `cannot remove ${nameOf(tree)}: it is in the system-wide cache ${dirname(store)}`,
       {
         hint: `sudo chaos images remove ${nameOf(tree)}`,
       },

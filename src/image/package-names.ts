@@ -47,6 +47,9 @@ export function requirePackages(
   if (unknown === undefined) return;
   const near = nearName(unknown, names);
   throw new ChaosError('invalid', `Debian ${release} has no package '${unknown}'`, {
-    hint: near === undefined ? 'packages.debian.org finds them' : `did you mean ${near}?`,
+    hint:
+      near === undefined
+        ? 'search for the package at packages.debian.org'
+        : `did you mean ${near}?`,
   });
 }

@@ -67,7 +67,7 @@ export async function pull(place: Place, { images }: PullOrder, say: Say): Promi
     const platform = `${config.os ?? 'linux'}/${config.architecture ?? architecture}`;
     if (platform !== `linux/${architecture}`) {
       throw new Error(
-        `${image.name} is for ${platform}, and this machine is linux/${architecture}`,
+        `${image.name} is built for ${platform}, but this machine is linux/${architecture}`,
       );
     }
     say(`${image.name}: unpacking`);

@@ -21,7 +21,7 @@ interface Recipe {
 /** Every file tree of ours, by name: those of src/service, and what is below them. BASE has what Debian calls essential as well. */
 export const RECIPES: Readonly<Record<string, Recipe>> = {
   [BASE]: {
-    about: 'what all others stand on, with the tools that people look at a network with',
+    about: 'the base of all other images, with network diagnostic tools',
     packages: [
       'bind9-dnsutils',
       'bridge-utils',
@@ -58,7 +58,7 @@ export const RECIPES: Readonly<Record<string, Recipe>> = {
       'wget',
     ],
   },
-  [ENGINE]: { about: 'the Node of the engine in the embedded kernel', packages: [] },
+  [ENGINE]: { about: 'the Node.js runtime for the engine in the embedded kernel', packages: [] },
   ...Object.fromEntries(
     Object.values(images).map(({ name, about, packages, mainPackage, lockedAlone }) => [
       name,

@@ -69,7 +69,7 @@ function exchange(copy: string, directory: string): void {
 function removeChanged({ layers, images }: Place, digest: string, say: Say): void {
   const gone = readTrees(images).filter(({ tree }) => tree.layers.includes(digest));
   const names = gone.map(({ tree }) => nameOf(tree)).join(', ');
-  say(`layer ${digest} is not what it was: it is removed, and with it ${names || 'no image'}`);
+  say(`removing layer ${digest} because it was modified; affected images: ${names || 'none'}`);
   for (const { file } of gone) rmSync(join(images, file));
   rmSync(join(layers, digest), { recursive: true });
 }

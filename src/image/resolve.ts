@@ -81,7 +81,7 @@ export function versionNotices(
     const isNearest = nearest === undefined || nearest.release === own.release;
     const better = isNearest
       ? ''
-      : `; --image ${node.image}=${nearest.name}@${nearest.release} runs ${versionOf(nearest) ?? ''}`;
+      : `; use --image ${node.image}=${nearest.name}@${nearest.release} to run ${versionOf(nearest) ?? ''}`;
     const message = `${node.image}: ${difference}${better}`;
     notices.set(node.image, { key: 'image', message, driver, position: node.position });
   }

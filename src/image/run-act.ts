@@ -64,10 +64,10 @@ export async function runAct(
 const FAILED = {
   build: 'the images could not be built',
   export: 'the archive could not be written',
-  import: 'the images of the archive could not be taken',
-  packages: 'the packages were not added',
+  import: 'the images could not be imported',
+  packages: 'the packages could not be added',
   pull: 'the image could not be fetched',
-  remove: 'the images were not removed',
-  renew: 'layers of an earlier version stay as they are',
+  remove: 'the images could not be removed',
+  renew: 'the layers from an earlier version could not be converted',
   trial: 'images cannot be built',
 } as const satisfies Record<Act['act'], string>;

@@ -10,7 +10,7 @@ const DIES_WITH_US = ['--kill-child=KILL', '--'];
 
 /** For a container without privileges, as runners of CI are: what was made is run there. */
 export const ELSEWHERE =
-  'make them on another machine: there chaos images build, chaos images export FILE; here chaos images import FILE';
+  'run chaos images build and chaos images export FILE on another machine, then chaos images import FILE here';
 
 /** They unpack what belongs to several users; the others do with files of one, as plain layers are. */
 const NEEDS_USERS: readonly Act['act'][] = ['build', 'packages', 'pull', 'trial'];
@@ -37,19 +37,19 @@ export function storeSandbox(act: Act['act'], seenBy?: SeenBy): readonly string[
   if (process.getuid?.() === 0) {
     // who is root has the users of an image anyway, but packages are installed in mounts
     if (act !== 'build' && act !== 'trial') return [];
-    throw new ChaosError('cannot-run-here', `images cannot be made here (${refusal})`, {
+    throw new ChaosError('cannot-run-here', `images cannot be built on this machine (${refusal})`, {
       hint: ELSEWHERE,
     });
   }
   if (!NEEDS_USERS.includes(act)) return [];
   throw new ChaosError(
     'cannot-run-here',
-    `this machine does not let this user make images (${refusal})`,
+    `this user lacks the privileges to build images (${refusal})`,
     {
       hint:
         seenBy === 'host'
-          ? 'chaos run --kernel embedded, or give this user sub-ids: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER'
-          : 'images that root builds, pulls or imports are for every user: sudo env "PATH=$PATH" npx chaos images build',
+          ? 'chaos run --kernel embedded, or give this user subordinate UIDs and GIDs: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER'
+          : 'all users can use images that root builds, pulls or imports: sudo env "PATH=$PATH" npx chaos images build',
     },
   );
 }

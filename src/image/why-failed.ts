@@ -17,34 +17,40 @@ const PACKAGES: Readonly<Record<string, string>> = {
 /** By what apt, skopeo and umoci say. */
 const CURES: readonly (readonly [RegExp, string])[] = [
   [/NO_PUBKEY|EXPKEYSIG|Missing key|no keyring is specified/, NEWER_KEYS],
-  [/no space left/i, 'make room, or choose another disk: XDG_CACHE_HOME=/DIRECTORY chaos …'],
+  [
+    /no space left/i,
+    'free some disk space, or choose another disk: XDG_CACHE_HOME=/DIRECTORY chaos …',
+  ],
   [
     /does not have a Release file|Release file for .* is expired/,
     'check CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; if Debian has retired the release, set CHAOS_DEBIAN_SNAPSHOT=1',
   ],
   [
     /Failed to fetch/,
-    'check the network, or set CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; without a mirror: chaos images export on a machine that has the image, chaos images import here',
+    'check the network, or set CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; to work offline, run chaos images export on a machine that has the image, then chaos images import here',
   ],
   [
     // skopeo before 1.14.2 speaks a version of Docker's interface that Docker 25 and later refuse
     /cannot connect to the docker daemon|client version \S+ is too old/i,
-    'docker save NAME -o FILE; then chaos images import FILE',
+    'run docker save NAME -o FILE, then chaos images import FILE',
   ],
   [
     /unauthorized|authentication required|access.*denied/i,
-    'skopeo login REGISTRY; and look at the name',
+    'check the image name, and log in with skopeo login REGISTRY',
   ],
-  [/manifest unknown|name unknown/i, 'look at the name and its tag'],
-  [/http response to https/i, 'chaos speaks HTTP to registries of this machine alone'],
+  [/manifest unknown|name unknown/i, 'check the image name and tag'],
+  [
+    /http response to https/i,
+    'chaos uses plain HTTP only for registries on localhost; other registries need HTTPS',
+  ],
   [
     /no such host|could not resolve|temporary failure|connection (?:refused|reset|timed out)|timeout|unreachable/i,
-    'without that server: chaos images export on a machine that has the image, chaos images import here',
+    'to work offline, run chaos images export on a machine that has the image, then chaos images import here',
   ],
 ];
 
 const ELSEWHERE =
-  'our images are made on a Debian or Ubuntu: there chaos images export FILE, here chaos images import FILE';
+  'building images needs Debian or Ubuntu: run chaos images export FILE on such a machine, then chaos images import FILE here';
 
 const LINES = 12;
 

@@ -103,7 +103,7 @@ async function runAlone(
   }
   // timers may be a moment early
   if (performance.now() < beganMs + ENDS_WITHIN_MIN * 60_000 - 1000) return failure(result);
-  return `${line.join(' ')}: did not end within ${ENDS_WITHIN_MIN} min; what is to go on runs in the background: sh -c '... &'`;
+  return `${line.join(' ')}: did not exit within ${ENDS_WITHIN_MIN} min; start long-running commands in the background: sh -c '... &'`;
 }
 
 function userOf({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {

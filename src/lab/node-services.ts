@@ -89,7 +89,7 @@ function mayStart(
   if (ifPresent !== true && lostWithout === undefined) return true;
   if (isThere(node.initPid, program)) return true;
   if (lostWithout !== undefined) {
-    const message = `${program} is not in this version: ${lostWithout}`;
+    const message = `${program} is not included in this version: ${lostWithout}`;
     const notice = { type: 'notice', node: node.name, key: 'configuration', message } as const;
     context.onEvent({ ...notice, otherLab: true });
   }
@@ -151,7 +151,7 @@ class RunningService implements NodeService {
     if (processesIn(this.#node.netnsFd).some(({ command }) => command === name)) return [];
     const tail = log.split(/\n+/).filter(Boolean).slice(-3).join('; ');
     const how = signal ?? `exit code ${String(code)}`;
-    const message = `ended (${how})${tail === '' ? ', and wrote nothing' : `: ${tail}`}`;
+    const message = `exited (${how})${tail === '' ? ' without any output' : `: ${tail}`}`;
     return [{ message, isOtherLab: hasFailed }];
   }
 
@@ -210,13 +210,15 @@ class RunningService implements NodeService {
     const attempts = (readyWithinS * 1000) / READY_POLL_MS;
     for (let attempt = 0; attempt < attempts; attempt++) {
       const end = ended();
-      if (end !== undefined) throw notReady(this.#node, this.spec, `ended (${end})`, logPath);
+      if (end !== undefined) throw notReady(this.#node, this.spec, `exited (${end})`, logPath);
       signal.throwIfAborted();
       if (this.#isReady()) return;
       await sleep(READY_POLL_MS);
     }
     const missing =
-      readyPort === undefined ? `has no ${readyPath}` : `does not listen at port ${readyPort}`;
+      readyPort === undefined
+        ? `has not created ${readyPath}`
+        : `is not listening on port ${readyPort}`;
     const isUnready = readyPath !== null && existsSync(this.#pathOf(readyPath));
     const what = `${isUnready ? 'is not ready' : missing} after ${readyWithinS} s`;
     throw notReady(this.#node, this.spec, what, logPath);
@@ -269,7 +271,7 @@ function notReady(
 ): ChaosError {
   const tail = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-10).join('\n');
   return new ChaosError('lab-failed', `node '${node.name}': service '${service.name}' ${what}`, {
-    hint: tail === '' ? `it wrote nothing to its log` : `the end of its log:\n${tail}`,
+    hint: tail === '' ? 'its log is empty' : `last lines of its log:\n${tail}`,
   });
 }
 

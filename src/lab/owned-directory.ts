@@ -23,6 +23,6 @@ export function idOf(file: string, name: string): string {
     .split('\n')
     .find((l) => l.startsWith(`${name}:`));
   const id = line?.split(':')[2];
-  if (id === undefined) throw new Error(`there is no '${name}' in the image's ${file}`);
+  if (id === undefined) throw new Error(`'${name}' was not found in the image's ${file}`);
   return id;
 }

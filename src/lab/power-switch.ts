@@ -20,17 +20,17 @@ export function openPowerSwitches(
   };
   const acts: Readonly<Record<string, Act>> = {
     async off(power, node, by) {
-      say(node, `turned off by ${by}`);
+      say(node, `powered off by ${by}`);
       await power.turnOff();
       return 'ok';
     },
     on(power, node, by) {
-      say(node, `turned on by ${by}`);
+      say(node, `powered on by ${by}`);
       bootAlone(power, node);
       return Promise.resolve('ok');
     },
     async reboot(power, node, by) {
-      say(node, `turned off and on by ${by}`);
+      say(node, `power-cycled by ${by}`);
       await power.turnOff();
       bootAlone(power, node);
       return 'ok';
@@ -40,17 +40,18 @@ export function openPowerSwitches(
   /** Whoever pushed the button does not wait until the daemons are up, and they may wait for him. */
   const bootAlone = (power: NodePower, node: string): void => {
     power.turnOn().catch((error: unknown) => {
-      say(node, `did not start again: ${messageOf(error)}`);
+      say(node, `failed to restart: ${messageOf(error)}`);
     });
   };
   const obey = async (line: string, by: string): Promise<string> => {
     const [act = '', name = ''] = line.trim().split(' ');
     const target = lab.topology.nodes.find((node) => node.name === name);
-    if (target === undefined) return `there is no node '${name}'`;
+    if (target === undefined) return `unknown node '${name}'`;
     const { power } = lab.node(name);
-    if (power === null) return `'${name}' cannot be turned off under this driver`;
+    if (power === null) return `this driver cannot power off '${name}'`;
     const todo = Object.hasOwn(acts, act) ? acts[act] : undefined;
-    if (todo === undefined) return `'${act}' is none of ${Object.keys(acts).join(', ')}`;
+    if (todo === undefined)
+      return `unknown action '${act}'; expected one of ${Object.keys(acts).join(', ')}`;
     return todo(power, name, by);
   };
   const servers = lab.topology.nodes

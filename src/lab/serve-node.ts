@@ -104,7 +104,7 @@ async function untilHealthy(
     if (process.uptime() - fromS >= startPeriodS) failures++;
     if (failures >= retries) {
       throw new ChaosError('lab-failed', `node '${node.name}' is unhealthy: ${why}`, {
-        hint: 'its healthcheck is in the lab file',
+        hint: "check the node's healthcheck in the lab file",
       });
     }
     await sleep(intervalS * 1000, undefined, { signal });

@@ -29,7 +29,9 @@ export function setSysctl(
     context.onEvent({ type: 'notice', node, key: noticeKey, message: `${key} = ${value}: ${why}` });
   };
   if (!isOfNetwork(key)) {
-    refused("only those of the network (net.) are a node's own; it would be set for the machine");
+    refused(
+      'skipped, because only net.* sysctls are per node; this one would affect the whole machine',
+    );
     return;
   }
   try {

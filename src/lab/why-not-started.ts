@@ -10,11 +10,12 @@ export function whyNotStarted(initPid: number | null, program: string): string |
   const status = statSync(file, { throwIfNoEntry: false });
   if (status === undefined) return undefined;
   if (status.isDirectory()) return `${program} is a directory`;
-  if (!isExecutable(file)) return `${program} is not executable: chmod +x where it is bound from`;
+  if (!isExecutable(file))
+    return `${program} is not executable: run chmod +x on the source file of the bind`;
   const [, interpreter] = /^#!\s*(\/\S+)/.exec(firstLineOf(file)) ?? [];
   if (interpreter === undefined) return undefined;
   return statSync(`${root}${interpreter}`, { throwIfNoEntry: false }) === undefined
-    ? `${program} asks for ${interpreter}, which is not in the image`
+    ? `${program} needs the interpreter ${interpreter}, which is not in the image`
     : undefined;
 }
 

@@ -28,7 +28,7 @@ const FORMATS: readonly ForeignFormat[] = [
     key: 'method',
     matches: Array.isArray,
     name: 'a Chaos Toolkit experiment',
-    hint: 'Chaos Toolkit is another program that is also called chaos. For an example of our scenarios: chaos init',
+    hint: 'Chaos Toolkit is another program that is also called chaos. For an example scenario: chaos init',
   },
 ];
 
@@ -46,7 +46,7 @@ export function rejectForeignFile(text: string, file: string): void {
     expected: "a containerlab topology, or a scenario that names one with 'lab: FILE'",
     hint: format.hint,
   };
-  throw new ChaosError('invalid', `a problem in ${file}`, { problems: [problem] });
+  throw new ChaosError('invalid', `1 problem in ${file}`, { problems: [problem] });
 }
 
 export function isForeignFile(text: string, file: string): boolean {

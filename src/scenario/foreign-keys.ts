@@ -90,7 +90,7 @@ export function suggestKey(key: string, known: readonly string[]): KeySuggestion
   const example = IMPAIRMENTS.get(parameter);
   if (example !== undefined && known.includes('impair')) {
     const impair = `impair: {link: NAME, ${parameter}: ${example}}`;
-    return { near: impair, hint: `${parameter} is a parameter of the fault impair` };
+    return { near: impair, hint: `${parameter} is a parameter of the impair fault` };
   }
   const near = nearName(key, known);
   return near === undefined ? {} : { near };

@@ -16,9 +16,13 @@ export function labEnvironment(scenario: Scenario, set: SetParams = {}): Record<
     const value = foldedText(text, params);
     if (typeof value !== 'object') return String(value);
     if (value.dimension === 'count') return String(value.value);
-    throw new ExpressionError(0, 'a lab reads plain numbers: say in which unit', {
-      hint: `'${text} in s', for example`,
-    });
+    throw new ExpressionError(
+      0,
+      'a lab variable must be a plain number, so this value needs a target unit',
+      {
+        hint: `for example, write '${text} in s'`,
+      },
+    );
   });
 }
 
@@ -33,7 +37,7 @@ export function labImages(scenario: Scenario, set: SetParams = {}): Record<strin
       const value = params.get(name);
       if (value !== undefined) return paramText(value);
       const near = nearName(name, params.keys());
-      throw new ExpressionError(offset, `there is no parameter '${all}'`, {
+      throw new ExpressionError(offset, `unknown parameter '${all}'`, {
         ...(near !== undefined && { near: `$${near}` }),
       });
     }),

@@ -5,7 +5,7 @@ export function parameterTable(schema: z.ZodType): readonly string[] {
   const rows = parametersOf(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }));
   if (rows.length === 0) return ['No parameters.'];
   return markdownTable(
-    ['parameter', 'value', 'what it does'],
+    ['parameter', 'value', 'description'],
     rows.map(({ name, value, about }) => [`\`${name}\``, value, about]),
   );
 }
@@ -43,7 +43,7 @@ function parametersOf(schema: unknown, prefix = ''): readonly Parameter[] {
   return Object.entries(properties).flatMap(([key, own]) => {
     const name = prefix + key;
     const about = own.description ?? '';
-    if (own.not !== undefined) return [{ name, value: 'refused', about: about }];
+    if (own.not !== undefined) return [{ name, value: 'not allowed', about: about }];
     const maps = [own, ...(own.anyOf ?? [])].filter((each) => each.properties !== undefined);
     const value = [...new Set([own, ...(own.anyOf ?? [])].map(valueOf))].filter(
       (text) => text !== '',

@@ -84,8 +84,8 @@ export function substituteParams(
     const braced = [...value.matchAll(BRACES)].find(([, name = '']) => params.has(name));
     if (braced !== undefined) {
       const [text, name = ''] = braced;
-      const hint = `write $${name}, or $${text} for a variable of a shell`;
-      problems.add(path, `a parameter has no braces: '${text}'`, { hint });
+      const hint = `write $${name} for the parameter, or $${text} for a shell variable`;
+      problems.add(path, `parameters are written without braces: '${text}'`, { hint });
       return undefined;
     }
     if (!DOLLAR.test(value)) return value.replaceAll(OF_A_SHELL, () => '$');
@@ -112,7 +112,7 @@ export function foldedText(text: string, params: Params): ParamValue {
   const value = foldParams(parseExpression(inner ?? text), params);
   if (unit === undefined) return value;
   if (typeof value !== 'object') {
-    throw new ExpressionError(0, "only a figure can be given 'in' a unit");
+    throw new ExpressionError(0, "only a numeric value can be converted with 'in UNIT'");
   }
   try {
     return String(inUnit(value, unit));
@@ -129,8 +129,8 @@ function folded(text: string, params: Params): ParamValue {
     const [all, name = ''] = match;
     if (params.has(name) || params.has(name.replace(/-.*$/su, ''))) continue;
     const near = nearName(name, params.keys());
-    const hint = 'a $ that is no parameter is written $$';
-    throw new ExpressionError(match.index, `there is no parameter '${all}'`, {
+    const hint = 'write $$ for a literal dollar sign';
+    throw new ExpressionError(match.index, `unknown parameter '${all}'`, {
       ...(near === undefined ? { hint } : { near: `$${near}` }),
     });
   }
@@ -138,7 +138,7 @@ function folded(text: string, params: Params): ParamValue {
     return foldedText(text, params);
   } catch (error) {
     if (!(error instanceof ExpressionError) || error.near !== undefined) throw error;
-    const { offset, message, expected, hint = 'a $ that is no parameter is written $$' } = error;
+    const { offset, message, expected, hint = 'write $$ for a literal dollar sign' } = error;
     throw new ExpressionError(offset, message, { expected, hint });
   }
 }
@@ -160,7 +160,7 @@ function declaredValue(
     const isBare = typeof value === 'object' && value.dimension === 'count';
     if (isBare && typeof limit === 'object' && limit.dimension !== 'count') {
       const expected = dimensionExamples[limit.dimension];
-      problems.add(at, `the default ${data.default} has no unit, and '${bound}' has one`, {
+      problems.add(at, `the default ${data.default} needs a unit, because '${bound}' has one`, {
         expected,
       });
       return undefined;
@@ -171,14 +171,14 @@ function declaredValue(
       limit.dimension !== value.dimension
     ) {
       const expected = typeof value === 'object' ? dimensionExamples[value.dimension] : undefined;
-      problems.add([...path, bound], `'${bound}' is not of the same kind as the default`, {
+      problems.add([...path, bound], `'${bound}' must have the same type as the default`, {
         expected,
       });
       return undefined;
     }
   }
   const wrong = whyNot(data, value);
-  if (wrong !== undefined) problems.add(at, `the default ${data.default}: ${wrong}`);
+  if (wrong !== undefined) problems.add(at, `invalid default ${data.default}: ${wrong}`);
   return value;
 }
 
@@ -206,14 +206,16 @@ function whyNot(data: ParamData, value: ParamValue): string | undefined {
     if (typeof model === typeof value || (mayBeVersion(model) && mayBeVersion(value)))
       return undefined;
     if (typeof model === 'object') return `expected ${dimensionExamples[model.dimension]}`;
-    return typeof model === 'boolean' ? 'expected true or false' : 'expected a text';
+    return typeof model === 'boolean' ? 'expected true or false' : 'expected a string';
   }
   if (model.dimension !== value.dimension) return `expected ${dimensionExamples[model.dimension]}`;
   const [min, max] = [data.min, data.max].map((text) =>
     text === undefined ? undefined : valueOf(text),
   );
-  if (typeof min === 'object' && value.value < min.value) return `at least ${formatQuantity(min)}`;
-  if (typeof max === 'object' && value.value > max.value) return `at most ${formatQuantity(max)}`;
+  if (typeof min === 'object' && value.value < min.value)
+    return `must be at least ${formatQuantity(min)}`;
+  if (typeof max === 'object' && value.value > max.value)
+    return `must be at most ${formatQuantity(max)}`;
   return undefined;
 }
 
@@ -223,7 +225,7 @@ function unknownParam(name: string, known: readonly string[]): ChaosError {
     near !== undefined
       ? `did you mean ${near}?`
       : known.length > 0
-        ? `it has ${known.join(', ')}`
-        : 'it has none';
+        ? `available parameters: ${known.join(', ')}`
+        : 'this scenario declares no parameters';
   return new ChaosError('usage', `the scenario has no parameter '${name}'`, { hint });
 }

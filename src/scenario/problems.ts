@@ -77,8 +77,8 @@ export class Problems {
     const problems = [...different.values()].sort(byPlace);
     const what =
       code === 'invalid'
-        ? `${n === 1 ? 'a problem' : `${String(n)} problems`} in ${this.document.file}`
-        : `${this.document.file} uses what this version cannot execute yet`;
+        ? `${String(n)} ${n === 1 ? 'problem' : 'problems'} in ${this.document.file}`
+        : `${this.document.file} uses features that this version does not support`;
     throw new ChaosError(code, what, { problems });
   }
 

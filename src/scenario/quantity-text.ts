@@ -143,31 +143,34 @@ export function parseQuantity(text: string): Quantity {
   }
   const apart = /^\s/u.test(suffix) ? unitMeant(suffix.trim()) : undefined;
   if (apart !== undefined) {
-    throw notAQuantity(text, `a number and its unit are one word; write ${digits}${apart}`);
+    throw notAQuantity(
+      text,
+      `no space is allowed between a number and its unit; write ${digits}${apart}`,
+    );
   }
   const oneWord = text.replaceAll(/\s/gu, '');
   if (oneWord !== text && compoundDuration(oneWord) !== undefined) {
-    throw notAQuantity(text, `a quantity is one word; write ${oneWord}`);
+    throw notAQuantity(text, `no space is allowed inside a quantity; write ${oneWord}`);
   }
   if (suffix.startsWith(':')) throw notAQuantity(text, CLOCK);
   const why = `'${suffix}' is not a unit`;
   if (ours !== undefined) throw notAQuantity(text, `${why}; write ${digits}${ours}`);
   throw notAQuantity(
     text,
-    `${why}; units are ns us ms s m h d, %, bit kbit mbit gbit, /s k/s, B kB KiB`,
+    `${why}; valid units: ns us ms s m h d, %, bit kbit mbit gbit, /s k/s, B kB KiB`,
   );
 }
 
 /** Of `0:01:30`, which may be minutes or hours. */
-export const CLOCK = 'a duration is written 1m30s';
+export const CLOCK = 'write a duration with units, as in 1m30s';
 
 /** How `2,5s` is written; `1,000ms` may be a thousand, or one. */
 export function withoutComma(whole: string, rest: string, unitName = ''): string {
   const decimal = `${whole}.${rest}${unitName}`;
   const mayBeThousands = rest.length === 3 && /^[1-9]\d{0,2}$/u.test(whole);
   return mayBeThousands
-    ? `decimals have a point, thousands no mark; write ${whole}${rest}${unitName} or ${decimal}`
-    : `decimals have a point; write ${decimal}`;
+    ? `use a decimal point and no thousands separator; write ${whole}${rest}${unitName} or ${decimal}`
+    : `use a decimal point; write ${decimal}`;
 }
 
 /** `1m30s`: every unit once, in falling order. */
@@ -180,7 +183,7 @@ function compoundDuration(text: string): number | undefined {
     if (factor >= lastFactor) {
       throw notAQuantity(
         text,
-        'units of a duration go from large to small, each once, as in 1m30s',
+        'order the units from largest to smallest and use each only once, as in 1m30s',
       );
     }
     lastFactor = factor;
@@ -192,14 +195,14 @@ function compoundDuration(text: string): number | undefined {
 
 /** Durations, sizes and bit rates are whole numbers of their canonical unit; everything stays below 2^53. */
 function checked(text: string, dimension: Dimension, value: number): Quantity {
-  if (value > Number.MAX_SAFE_INTEGER) throw notAQuantity(text, 'that is too large');
+  if (value > Number.MAX_SAFE_INTEGER) throw notAQuantity(text, 'the value is too large');
   const whole = dimension === 'duration' || dimension === 'size' || dimension === 'bit-rate';
   if (!whole) return { dimension, value, text };
   const rounded = Math.round(value);
   // 0.1ms * 1e6 is off by a rounding error of binary fractions; 0.5ns is off by half
   if (Math.abs(rounded - value) > 1e-6 * Math.max(1, value) || (rounded === 0 && value > 0)) {
     const smallest = { duration: '1ns', size: '1B', 'bit-rate': '1bit' }[dimension];
-    throw notAQuantity(text, `that is not a whole multiple of ${smallest}`);
+    throw notAQuantity(text, `the value must be a whole multiple of ${smallest}`);
   }
   return { dimension, value: rounded, text };
 }
@@ -220,10 +223,13 @@ export function inUnit(quantity: Pick<Quantity, 'dimension' | 'value'>, unitName
         ? units[unitName]
         : undefined;
   if (found === undefined || unitName === '') {
-    throw notAQuantity(unitName, 'not a unit');
+    throw notAQuantity(unitName, 'unknown unit');
   }
   if (found.dimension !== quantity.dimension) {
-    throw notAQuantity(unitName, `not a unit of ${dimensionExamples[quantity.dimension]}`);
+    throw notAQuantity(
+      unitName,
+      `this unit does not apply to ${dimensionExamples[quantity.dimension]}`,
+    );
   }
   return Number(shortest(quantity.value, found.factor));
 }

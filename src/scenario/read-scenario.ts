@@ -43,8 +43,8 @@ function refuseLabFile(problems: Problems): void {
   const { document } = problems;
   if (!document.has(['topology']) || document.has(['lab'])) return;
   const { file } = document.positionOf([]);
-  problems.addKey(['topology'], 'this is a lab file, and no scenario', {
-    expected: "a scenario, which names its lab: 'lab: FILE'",
+  problems.addKey(['topology'], 'this is a lab file, not a scenario', {
+    expected: "a scenario that names its lab with 'lab: FILE'",
     hint: `chaos lab up ${file}`,
   });
   problems.throwIfAny();

@@ -34,7 +34,7 @@ export function notInLab(
   listed: readonly string[] = known,
 ): Refusal {
   return {
-    message: `there is no ${what} '${name}' in the lab`,
+    message: `the lab has no ${what} '${name}'`,
     near: nearName(name, known),
     expected: oneOf(listed),
   };

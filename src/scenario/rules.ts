@@ -35,7 +35,7 @@ export function checkRules(data: ScenarioData, problems: Problems): void {
     if (data.observe !== undefined && Object.hasOwn(data.observe, id)) {
       problems.addKey(
         ['probes', id],
-        `'${id}' names an observer already; signals begin with the name`,
+        `'${id}' is already the name of an observer; probes and observers need unique names`,
       );
     }
   }
@@ -43,11 +43,11 @@ export function checkRules(data: ScenarioData, problems: Problems): void {
   const guards = new Set<string>();
   for (const [index, step] of (data.timeline ?? []).entries()) {
     const path = ['timeline', index];
-    if (ids.has(step.id)) problems.add([...path, 'id'], `two steps are called '${step.id}'`);
+    if (ids.has(step.id)) problems.add([...path, 'id'], `duplicate step id '${step.id}'`);
     ids.add(step.id);
     const guard = step.guard && (step.guard.name ?? step.id);
     if (guard !== undefined && guards.has(guard)) {
-      problems.add([...path, 'guard'], `two guards are called '${guard}'`);
+      problems.add([...path, 'guard'], `duplicate guard name '${guard}'`);
     }
     if (guard !== undefined) guards.add(guard);
     stepRules(problems, path, step);
@@ -57,13 +57,16 @@ export function checkRules(data: ScenarioData, problems: Problems): void {
   }
   for (const section of ['observe', 'probes'] as const) {
     if (guards.size === 0 || data[section]?.['guard'] === undefined) continue;
-    problems.addKey([section, 'guard'], "the signals of guards begin with 'guard.'");
+    problems.addKey(
+      [section, 'guard'],
+      "the name 'guard' is reserved for guard signals (guard.NAME)",
+    );
   }
   const names = new Set<string>();
   for (const [index, expect] of (data.expect ?? []).entries()) {
     const path = ['expect', index];
     if (expect.name !== undefined && names.has(expect.name)) {
-      problems.add([...path, 'name'], `two expectations are called '${expect.name}'`);
+      problems.add([...path, 'name'], `duplicate check name '${expect.name}'`);
     }
     names.add(expect.name ?? '');
     expectRules(problems, path, expect);
@@ -76,11 +79,11 @@ function stepRules(problems: Problems, path: YamlPath, written: StepData): void 
   const step = Object.fromEntries(
     Object.entries(written).map(([key, value]) => [stepKeyMeant(key) ?? key, value]),
   ) as StepData;
-  exactlyOne(problems, path, step, ['at', 'after', 'when'], 'when it starts');
+  exactlyOne(problems, path, step, ['at', 'after', 'when'], 'the step has no start time');
   const kinds = kindKeys(step);
   const given = [...kinds, ...(step.faults ? ['faults'] : []), ...(step.act ? ['act'] : [])];
   if (given.length === 0) {
-    problems.add(path, `step '${step.id}' does nothing`, {
+    problems.add(path, `step '${step.id}' has no fault or action`, {
       expected: "a fault such as impair: {link: dci, loss: 30%}, or 'faults', or 'act'",
     });
   } else if (given.length > kinds.length) refuseSecond(problems, path, given);
@@ -88,14 +91,14 @@ function stepRules(problems: Problems, path: YamlPath, written: StepData): void 
     oneKind(problems, [...path, 'faults', index], Object.keys(fault), 'fault');
   }
   if (step.act === undefined)
-    exactlyOne(problems, path, step, ['for', 'until'], 'how long it lasts');
+    exactlyOne(problems, path, step, ['for', 'until'], 'the step has no duration');
   else
     none(
       problems,
       path,
       step,
       ['for', 'until', 'flap', 'times', 'every', 'guard'],
-      "an 'act' lasts as long as its command",
+      "an 'act' step ends when its command exits",
     );
   if (step.times === undefined && step.every !== undefined) {
     problems.addKey([...path, 'every'], "'every' needs 'times'");
@@ -104,7 +107,7 @@ function stepRules(problems: Problems, path: YamlPath, written: StepData): void 
     problems.addKey([...path, 'times'], "'times' needs 'every'");
   }
   if (step.times !== undefined && step.until !== undefined) {
-    problems.addKey([...path, 'until'], "a repeated step lasts 'for' a time, not 'until' a moment");
+    problems.addKey([...path, 'until'], "a repeated step needs 'for' instead of 'until'");
   }
 }
 
@@ -112,35 +115,31 @@ function stepRules(problems: Problems, path: YamlPath, written: StepData): void 
 export function refuseSecond(problems: Problems, path: YamlPath, given: readonly string[]): void {
   const [first = '', second] = given;
   if (second === undefined) return;
-  problems.addKey([...path, second], `'${first}' and '${second}' in one step`, {
-    expected: 'one fault a step',
-    hint: `several faults in one window: faults: [{${first}: …}, {${second}: …}]`,
+  problems.addKey([...path, second], `a step cannot have both '${first}' and '${second}'`, {
+    expected: 'one fault per step',
+    hint: `to inject several faults together, write faults: [{${first}: …}, {${second}: …}]`,
   });
 }
 
 function measureRules(problems: Problems, path: YamlPath, measure: MeasureData): void {
-  exactlyOne(problems, path, measure, measureForms, 'what is measured');
+  exactlyOne(problems, path, measure, measureForms, 'the measure has no type');
   if (measure.convergence !== undefined) {
-    none(problems, path, measure, ['at', 'during'], "'convergence' has 'of'");
+    none(problems, path, measure, ['at', 'during'], "'convergence' uses 'of'");
     if (measure.of === undefined) {
-      problems.add(path, "'convergence' needs the edge of a step", { expected: 'of: cut.start' });
+      problems.add(path, "'convergence' needs 'of' with the start or end of a step", {
+        expected: 'of: cut.start',
+      });
     }
   } else if (measure.value === undefined) {
-    none(
-      problems,
-      path,
-      measure,
-      ['at'],
-      "only 'value' is taken at a moment; the others have 'during'",
-    );
+    none(problems, path, measure, ['at'], "only 'value' uses 'at'; other measures use 'during'");
   } else if (measure.at === undefined && measure.of === undefined) {
-    problems.add(path, "'value' needs the moment", { expected: 'at: bursts.end' });
+    problems.add(path, "'value' needs 'at' with a point in time", { expected: 'at: bursts.end' });
   }
-  if (measure.value !== undefined) none(problems, path, measure, ['during'], "'value' has 'at'");
+  if (measure.value !== undefined) none(problems, path, measure, ['during'], "'value' uses 'at'");
 }
 
 function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): void {
-  const form = exactlyOne(problems, path, expect, expectForms, 'what is expected');
+  const form = exactlyOne(problems, path, expect, expectForms, 'the check has no condition');
   const companions = {
     always: ['during', 'budget'],
     never: ['during'],
@@ -153,7 +152,7 @@ function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): vo
   const others = Object.values(companions)
     .flat()
     .filter((key) => !mine.includes(key));
-  none(problems, path, expect, others, `'${form}' goes with ${mine.join(', ')}`);
+  none(problems, path, expect, others, `'${form}' accepts ${mine.join(', ')}`);
   const needed =
     form === 'eventually' || form === 'back'
       ? (['of', 'within'] as const)
@@ -162,7 +161,8 @@ function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): vo
         : [];
   for (const key of needed) {
     if (expect[key] === undefined) {
-      const expected = key === 'within' ? 'a duration such as 5s' : 'a moment such as bursts.end';
+      const expected =
+        key === 'within' ? 'a duration such as 5s' : 'a point in time such as bursts.end';
       problems.add([...path, form], `'${form}' needs '${key}'`, { expected });
     }
   }
@@ -170,11 +170,11 @@ function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): vo
 
 function oneKind(problems: Problems, path: YamlPath, keys: readonly string[], what: string): void {
   const second = keys[1];
-  if (keys.length === 0) problems.add(path, `the kind of ${what} is missing`);
+  if (keys.length === 0) problems.add(path, `the ${what} kind is missing`);
   if (second !== undefined) {
     problems.addKey(
       [...path, second],
-      `'${keys[0] ?? ''}' and '${second}': one name has one kind of ${what}`,
+      `each ${what} must have exactly one kind, but this one has '${keys[0] ?? ''}' and '${second}'`,
     );
   }
 }
@@ -184,14 +184,18 @@ function exactlyOne<K extends string>(
   path: YamlPath,
   data: Readonly<Partial<Record<K, unknown>>>,
   keys: readonly K[],
-  what: string,
+  missingMessage: string,
 ): K | undefined {
   const given = keys.filter((key) => data[key] !== undefined);
   const [first, second] = given;
   const expected = `exactly one of ${keys.join(', ')}`;
-  if (first === undefined) problems.add(path, `it does not say ${what}`, { expected });
+  if (first === undefined) problems.add(path, missingMessage, { expected });
   if (second !== undefined) {
-    problems.addKey([...path, second], `both '${String(first)}' and '${second}'`, { expected });
+    problems.addKey(
+      [...path, second],
+      `'${String(first)}' and '${second}' cannot be used together`,
+      { expected },
+    );
   }
   return first;
 }
@@ -205,6 +209,6 @@ function none(
 ): void {
   for (const key of keys) {
     if ((data as Readonly<Record<string, unknown>>)[key] === undefined) continue;
-    problems.addKey([...path, key], `'${key}' does not belong here: ${why}`);
+    problems.addKey([...path, key], `'${key}' is not allowed here: ${why}`);
   }
 }

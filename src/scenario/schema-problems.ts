@@ -32,7 +32,7 @@ export function addUnknownKey(
   const key = String(path.at(-1));
   if (known.includes(key)) {
     // of a value that may be written in several ways
-    problems.addKey(path, `'${key}' cannot stand beside the other keys here`);
+    problems.addKey(path, `'${key}' cannot be combined with the other keys here`);
     return;
   }
   problems.addKey(path, `unknown key '${key}'`, {
@@ -88,7 +88,7 @@ class IssueReader {
       }
       case 'invalid_key': {
         const reason = issue.issues[0]?.message ?? 'it is not allowed';
-        this.#problems.addKey(path, `'${String(path.at(-1))}' cannot be a name here: ${reason}`);
+        this.#problems.addKey(path, `'${String(path.at(-1))}' is not a valid name: ${reason}`);
         return;
       }
       case 'invalid_union':
@@ -103,7 +103,7 @@ class IssueReader {
         if (given === undefined) this.#say(path, values);
         else {
           const near = nearName(given, values);
-          this.#problems.add(path, `'${given}' is not possible here`, {
+          this.#problems.add(path, `invalid value '${given}'`, {
             expected: values.join(', '),
             near,
           });
@@ -111,7 +111,7 @@ class IssueReader {
         return;
       }
       case 'too_small':
-        if (issue.origin === 'array') this.#problems.add(path, 'the list is empty');
+        if (issue.origin === 'array') this.#problems.add(path, 'the list must not be empty');
         else this.#message(path, issue);
         return;
       default:
@@ -144,7 +144,7 @@ class IssueReader {
     const wanted = expected.join(' or ');
     if (!document.has(path)) this.#missing(path, { expected: wanted });
     else {
-      const isText = wanted.includes('a text');
+      const isText = wanted.includes('a string');
       const cut = isText ? document.hintFor(path) : undefined;
       const hint = cut ?? quoteHint(wanted, document.textOf(path));
       this.#problems.add(path, `expected ${wanted}, not ${this.#found(path)}`, {
@@ -157,8 +157,7 @@ class IssueReader {
   /** How what is wanted is written. */
   #form(path: YamlPath, wanted: string): string | undefined {
     const name = String(path.at(-1) ?? '');
-    if (wanted === 'a list')
-      return `${name}: with a line for each, which begins with '- '; or [a, b]`;
+    if (wanted === 'a list') return `${name}: followed by one '- ' line per item, or [a, b]`;
     if (wanted !== 'a map') return undefined;
     const keys = keysAt(this.#schema, path.slice(this.#base.length));
     if (keys.length === 0 || keys.length > 12) return undefined;
@@ -187,13 +186,13 @@ class IssueReader {
 }
 
 function quoteHint(wanted: string, text: string | undefined): string | undefined {
-  if (text === undefined || text === '' || wanted !== 'a text') return undefined;
-  return `YAML reads ${text} as something else than a text; quote it: '${text}'`;
+  if (text === undefined || text === '' || wanted !== 'a string') return undefined;
+  return `YAML does not read ${text} as a string; put it in quotes: '${text}'`;
 }
 
 function typeName(expected: string): string {
   const names: Readonly<Record<string, string>> = {
-    string: 'a text',
+    string: 'a string',
     number: 'a number',
     int: 'a whole number',
     boolean: 'true or false',

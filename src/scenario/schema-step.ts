@@ -78,14 +78,16 @@ export const reservedStepIds: readonly string[] = [
 const stepShape = {
   id: identifier
     .refine((id) => !reservedStepIds.includes(id), {
-      error: (issue) => `'${String(issue.input)}' is a word of the language and cannot name a step`,
+      error: (issue) => `'${String(issue.input)}' is a reserved word and cannot be a step id`,
     })
-    .describe('names the step; windows and other steps say it'),
+    .describe('the step name, which windows and other steps refer to'),
   about: z.string().optional(),
   at: moment
     .optional()
-    .describe('when it starts: since ready, or an edge such as bursts.start + 5s'),
-  after: moment.optional().describe('starts when another step has ended, such as bursts + 20s'),
+    .describe(
+      'the start time: a duration after the lab is ready, or a time relative to a step such as bursts.start + 5s',
+    ),
+  after: moment.optional().describe('start after another step ends, such as bursts + 20s'),
   when: z
     .strictObject({
       that: oneOrMore(condition),
@@ -94,46 +96,59 @@ const stepShape = {
       'at-most': length.optional(),
     })
     .optional()
-    .describe('starts when a condition comes to hold'),
-  for: length.optional().describe('how long it lasts'),
+    .describe('start when a condition is true'),
+  for: length.optional().describe('how long the step lasts'),
   until: z
     .union([
       moment,
       z.strictObject({ that: oneOrMore(condition), hold: length.optional(), 'at-most': length }),
     ])
     .optional()
-    .describe('when it ends'),
+    .describe('end the step at a point in time, or when a condition is true'),
   flap: z
     .strictObject({ on: length, off: length })
     .optional()
-    .describe('in force for on, out of force for off, again and again; ends off'),
-  times: number.optional().describe('how often; windows are id[1], id[2], ...'),
-  every: length.optional().describe('from start to start'),
+    .describe(
+      "repeatedly activate the fault for 'on' and clear it for 'off'; it is cleared at the end",
+    ),
+  times: number
+    .optional()
+    .describe('the number of repetitions; their windows are id[1], id[2], ...'),
+  every: length.optional().describe('the interval between the starts of two repetitions'),
   faults: z
     .array(z.record(z.string(), z.unknown()))
     .min(1, 'a step needs at least one fault')
     .optional()
-    .describe('several faults: one window, one transaction'),
+    .describe('several faults that start and end together'),
   act: z
     .strictObject({
-      argv: z.array(z.string()).min(1).describe('a program and its arguments; no shell'),
-      as: z.string().describe('the node that does it'),
-      rc: z.int().min(0).max(255).optional().describe('the exit code of success (default 0)'),
-      within: length.optional().describe('it is killed after this (default 1m), and has failed'),
+      argv: z
+        .array(z.string())
+        .min(1)
+        .describe('the program and its arguments, run without a shell'),
+      as: z.string().describe('the node that runs the command'),
+      rc: z.int().min(0).max(255).optional().describe('the expected exit code (default 0)'),
+      within: length
+        .optional()
+        .describe(
+          'the timeout, after which the command is killed and the action fails (default 1m)',
+        ),
     })
     .optional()
-    .describe("an operator's action; nothing is healed"),
+    .describe('an operator action: runs a command, which chaos does not undo'),
   guard: z
     .strictObject({
-      name: identifier.optional().describe("its signal is guard.<name>; default: the step's id"),
+      name: identifier
+        .optional()
+        .describe('the name in the signal guard.<name> (default: the step id)'),
       when: oneOrMore(condition),
-      for: length.optional().describe('the condition must have held for so long'),
+      for: length.optional().describe('how long the condition must stay true'),
       then: z
         .enum(['heal', 'stop'])
-        .describe('heal: this step ends; stop: all steps end, and no other begins'),
+        .describe('heal: end this step; stop: end all steps and start no more'),
     })
     .optional()
-    .describe('a limit to what the step may do: ends it before its time'),
+    .describe('a safety limit that ends the step early when a condition is true'),
   only: only.optional(),
 };
 

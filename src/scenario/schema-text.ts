@@ -33,13 +33,16 @@ export const condition: z.ZodType<string> = written('a condition', 'gw.masters <
 /** what a measure of a value measures */
 export const figure: z.ZodType<string> = written('an expression over signals', 'gw.masters');
 /** `bursts + 20s` */
-export const moment: z.ZodType<string> = written('a moment', 'bursts + 20s, bursts.start, 20s');
+export const moment: z.ZodType<string> = written(
+  'a point in time',
+  'bursts + 20s, bursts.start, 20s',
+);
 /** `4 * $advert` */
 export const length: z.ZodType<string> = written('a duration', '20ms or 4 * $advert');
 /** `bursts + 10s`, `each step` */
 export const windowText: z.ZodType<string> = written('a window', 'run, bursts + 10s, each step');
 /** `lossy` (a variant) or `$loss > 10%` */
-export const only: z.ZodType<string> = written("a variant's name or a condition", '$loss > 10%');
+export const only: z.ZodType<string> = written('a variant name or a condition', '$loss > 10%');
 /** a plain number or an expression of parameters that gives one */
 export const number: z.ZodType<string> = written('a plain number', '5 or $n');
 
@@ -66,7 +69,7 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
 export const identifier: z.ZodType<string> = z
   .string()
   .regex(/^[A-Za-z_][A-Za-z0-9_]*(?:-[A-Za-z0-9_]+)*$/, {
-    error: "a name has letters, digits, '_' and '-', and begins with a letter",
+    error: "a name must start with a letter and contain only letters, digits, '_' and '-'",
   });
 
 /** A parameter's value as YAML gives it. */
@@ -77,7 +80,7 @@ export const paramText: z.ZodType<string> = z
     if (typeof input === 'string') return input;
     if (typeof input === 'number' && Number.isFinite(input)) return plainNumber(input);
     if (typeof input === 'boolean') return String(input);
-    addExpected(context, input, 'one value such as 30%, 5, fast');
+    addExpected(context, input, 'a single value such as 30%, 5 or fast');
     return z.NEVER;
   });
 

@@ -124,7 +124,7 @@ const answer: z.ZodType<readonly AnswerData[]> = z
       { type: 'array', items: { anyOf: [{ type: 'string' }, jsonSchemaOf(answerMap)] } },
     ],
     description:
-      'the answer to about: a sentence with {measures} in it, or several, the first whose when holds',
+      "the answer to the question in 'about': a sentence with {measure} placeholders, or a list in which the first entry with a true 'when' is used",
   })
   .transform((input): unknown =>
     (Array.isArray(input) ? (input as unknown[]) : [input]).map((one) =>
@@ -146,7 +146,7 @@ const lab: z.ZodType<string | LabData | AttachData> = z
     z.strictObject({ attach: z.string().min(1), env }),
   ])
   .describe(
-    'the lab file (containerlab topology), relative to this file; or {attach: NAME}, a containerlab lab that runs already',
+    'the path of the lab file (a containerlab topology), relative to this file; or {attach: NAME} for an existing containerlab lab',
   );
 
 const kindOf: z.ZodType<Readonly<Record<string, unknown>>> = z.record(z.string(), z.unknown());
@@ -157,21 +157,29 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   name: z
     .string()
     .regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, {
-      error: "a scenario's name has letters, digits, '.', '_' and '-': it names directories",
+      error:
+        "a scenario name may contain only letters, digits, '.', '_' and '-', because it is used in directory names",
     })
-    .max(100, 'a name of at most 100 letters is expected: it names directories')
-    .describe('names runs and test cases'),
-  about: z.string().optional().describe('what question this scenario answers'),
+    .max(
+      100,
+      'a scenario name may have at most 100 characters, because it is used in directory names',
+    )
+    .describe('the scenario name, used for runs and test cases'),
+  about: z.string().optional().describe('the question that this scenario answers'),
   lab,
   date: labDate.optional(),
-  params: named(param).optional().describe('values that --set and sweep change; $name elsewhere'),
+  params: named(param)
+    .optional()
+    .describe('parameters that --set and sweep can change; refer to them as $name'),
   groups: named(oneOrMore(z.string()))
     .optional()
-    .describe('groups of nodes: a list of nodes, or a selector over labels such as site=a'),
-  observe: named(kindOf).optional().describe('what is watched: a name, then the kind of observer'),
+    .describe('node groups: a list of nodes, or a label selector such as site=a'),
+  observe: named(kindOf)
+    .optional()
+    .describe('observers, which monitor the lab: each name maps to an observer kind'),
   probes: named(kindOf)
     .optional()
-    .describe('traffic that measures: a name, then the kind of probe'),
+    .describe('probes, which send test traffic: each name maps to a probe kind'),
   ready: z
     .strictObject({
       within: length.optional(),
@@ -179,8 +187,10 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       that: oneOrMore(condition),
     })
     .optional()
-    .describe('what must hold before the first fault; t = 0 is when it has held'),
-  timeline: z.array(stepSchema).optional().describe('the faults, in time'),
+    .describe(
+      'conditions that must be true before the first fault; t = 0 is when the lab is ready',
+    ),
+  timeline: z.array(stepSchema).optional().describe('the steps that inject faults or run actions'),
   recovery: z
     .union([
       length,
@@ -192,12 +202,19 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     ])
     .optional()
     .describe(
-      'how long to watch after the last fault: a duration, or {until: ready, at-most: 90s}',
+      'how long to keep observing after the last fault: a duration, or {until: ready, at-most: 90s}',
     ),
-  settled: oneOrMore(condition).optional().describe('what must hold at the end; default: ready'),
+  settled: oneOrMore(condition)
+    .optional()
+    .describe('conditions that must be true at the end of the run (default: the ready conditions)'),
   answer: answer.optional(),
-  measure: named(measureSchema).optional().describe('figures; they need no verdict'),
-  expect: z.array(expectSchema).optional().describe('what is expected; each gives a verdict'),
+  measure: named(measureSchema)
+    .optional()
+    .describe('values to measure and report; they do not pass or fail'),
+  expect: z
+    .array(expectSchema)
+    .optional()
+    .describe('the checks; each one passes, fails or is inconclusive'),
   'may-exit': mayExitSchema.optional(),
   variants: named(
     z.strictObject({
@@ -209,7 +226,9 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   sweep: z
     .record(z.string(), z.unknown())
     .optional()
-    .describe('parameters with lists or ranges, and seeds: 1..20; the cells are the product'),
+    .describe(
+      'a list or range of values per parameter, and seeds: 1..20; every combination is run',
+    ),
   compare: z.unknown().optional(),
   tags: z.array(z.string()).optional(),
   needs: z
@@ -217,11 +236,13 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       netem: z.boolean().optional(),
       memory: size({ min: MEGABYTE, max: MOST_MEMORY_BYTES })
         .optional()
-        .describe('what the nodes take together, where that is more than their images do'),
+        .describe(
+          'the total memory that the nodes need, if it exceeds the estimate for their images',
+        ),
       images: z.array(z.string()).optional(),
     })
     .optional(),
-  'wall-limit': length.optional().describe('wall time after which the run is stopped'),
+  'wall-limit': length.optional().describe('stop the run after this much real time'),
 });
 
 function jsonSchemaOf(schema: z.ZodType): Record<string, unknown> {

@@ -11,7 +11,7 @@ export const SHOWN_UNITS: Readonly<
 
 /** The value of a signal: '60.001 ms', '5 %', '2', 'fw-a'. `valueType` is what its declaration says. */
 export function signalText(value: SignalValue, valueType: string | undefined): string {
-  if (value === null) return 'not known';
+  if (value === null) return 'unknown';
   if (typeof value !== 'number') return String(value);
   const shown = valueType === undefined ? undefined : SHOWN_UNITS[valueType];
   const scaled = value * (shown?.factor ?? 1);

@@ -52,7 +52,7 @@ export function expandSweep(scenario: Scenario, options: SweepOptions = {}): rea
   if (size > MAX_CELLS) {
     throw new ChaosError(
       'usage',
-      `that would be ${String(size)} runs; at most ${String(MAX_CELLS)}`,
+      `the sweep has too many runs: ${String(size)} (limit ${String(MAX_CELLS)})`,
     );
   }
   let cells: Omit<SweepCell, 'seed'>[] = [{ params: { ...set }, values }];
@@ -77,7 +77,10 @@ export function parseSeeds(text: string, code: 'invalid' | 'usage' = 'invalid'):
     const from = Number(match?.[1]);
     const to = Number(match?.[2] ?? match?.[1]);
     if (match === null || !Number.isSafeInteger(from) || !Number.isSafeInteger(to) || to < from) {
-      throw new ChaosError(code, `'${text}' are no seeds; expected 1..20, 1,5,9 or 7, below 2^53`);
+      throw new ChaosError(
+        code,
+        `invalid seeds '${text}'; expected 1..20, 1,5,9 or 7, with each seed below 2^53`,
+      );
     }
     if (to - from >= MAX_CELLS) throw new ChaosError(code, `'${part}': too many seeds`);
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
@@ -102,7 +105,7 @@ function axis(
   const data = Object.hasOwn(declared, name) ? declared[name] : undefined;
   if (data === undefined) {
     const near = nearName(name, [...Object.keys(declared), 'seeds']);
-    problems.addKey(path, `there is no parameter '${name}' to sweep`, { near });
+    problems.addKey(path, `cannot sweep the unknown parameter '${name}'`, { near });
     return [];
   }
   const read = (text: string, at: YamlPath): ParamValue | undefined => {
@@ -115,10 +118,10 @@ function axis(
     }
   };
   if (Array.isArray(given)) {
-    if (given.length === 0) problems.add(path, 'an empty list sweeps nothing');
+    if (given.length === 0) problems.add(path, 'the list of sweep values must not be empty');
     return given.flatMap((item: unknown, index) => {
       if (typeof item !== 'string' && typeof item !== 'number' && typeof item !== 'boolean') {
-        problems.add([...path, index], 'expected one value such as 30%, 5, fast');
+        problems.add([...path, index], 'expected a single value such as 30%, 5 or fast');
         return [];
       }
       const at = [...path, index];
@@ -131,12 +134,15 @@ function axis(
   const [from, to, step] = ends.map((end) => (typeof end === 'object' ? end : undefined));
   if (from === undefined || to === undefined || step === undefined) {
     if (ends.every((end) => end !== undefined))
-      problems.add(path, `'${name}' has no range; give a list`);
+      problems.add(path, `'${name}' is not numeric, so it needs a list instead of a range`);
     return [];
   }
   const n = Math.floor((to.value - from.value) / step.value + 1e-9) + 1;
   if (!(step.value > 0) || n < 1 || n > MAX_CELLS) {
-    problems.add(path, `a range goes up from ${from.text} to ${to.text} by a step above zero`);
+    problems.add(
+      path,
+      `invalid range from ${from.text} to ${to.text}: it must ascend with a positive step and have at most ${String(MAX_CELLS)} values`,
+    );
     return [];
   }
   return Array.from({ length: n }, (_, i) => {
@@ -163,7 +169,7 @@ function readRange(problems: Problems, path: YamlPath, given: unknown): RangeTex
       range.from.dimension !== 'count'
     ) {
       problems.attempt(path, () => {
-        throw new ExpressionError(0, 'a range of figures needs its step', { expected });
+        throw new ExpressionError(0, 'a range of values with units needs a step', { expected });
       });
       return undefined;
     }
@@ -182,6 +188,6 @@ function readRange(problems: Problems, path: YamlPath, given: unknown): RangeTex
       return { from: String(from), to: String(to), step: String(step) };
     }
   }
-  problems.add(path, `'${String(path.at(-1))}' is not swept like this`, { expected });
+  problems.add(path, `invalid sweep values for '${String(path.at(-1))}'`, { expected });
   return undefined;
 }

@@ -63,7 +63,10 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
 export function commandLine(): z.ZodType<readonly string[]> {
   return commandWords
     .min(1)
-    .refine(([program]) => program !== '', { error: 'the program has no name', path: [0] });
+    .refine(([program]) => program !== '', {
+      error: 'the program name must not be empty',
+      path: [0],
+    });
 }
 
 /** A command line that may be empty: nothing is run. */
@@ -148,8 +151,8 @@ function within(
 ): number {
   const { min = 0, max = Infinity } = bounds;
   const show = (n: number): string => formatQuantity({ dimension, value: n });
-  if (value < min) return refuse(context, `${show(value)} is too small; at least ${show(min)}`);
-  if (value > max) return refuse(context, `${show(value)} is too large; at most ${show(max)}`);
+  if (value < min) return refuse(context, `${show(value)} is too small (minimum ${show(min)})`);
+  if (value > max) return refuse(context, `${show(value)} is too large (maximum ${show(max)})`);
   return value;
 }
 

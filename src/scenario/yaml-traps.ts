@@ -6,7 +6,7 @@ export interface Explanation {
   readonly hint?: string;
 }
 
-const QUOTE = 'put the whole text in quotes';
+const QUOTE = 'put the whole value in quotes';
 
 /** What the library's complaint means for somebody who wrote an expression, not YAML. */
 export function explainSyntaxError(text: string, offset: number, reason: string): Explanation {
@@ -24,16 +24,15 @@ export function explainSyntaxError(text: string, offset: number, reason: string)
   if (reason.startsWith('tab characters')) {
     return {
       offset,
-      message: 'a tab stands in the indentation',
-      hint: 'YAML is indented with spaces',
+      message: 'the indentation contains a tab',
+      hint: 'indent YAML with spaces',
     };
   }
   if (/["']\s*$/.test(before) && here !== '' && !'\n}],'.includes(here)) {
     return {
       offset,
-      message:
-        "a text that begins with a quote ends at the closing quote; YAML can't go on after it",
-      hint: `${QUOTE}, of the other kind: '"up" == x.state'`,
+      message: 'a quoted YAML string ends at its closing quote, but more text follows here',
+      hint: `${QUOTE} of the other kind: '"up" == x.state'`,
     };
   }
   if (here === ':') {
@@ -43,12 +42,12 @@ export function explainSyntaxError(text: string, offset: number, reason: string)
     if (lastUnclosed(text.slice(0, offset)) !== undefined && /\S\s+\S+$/.test(before.slice(-200))) {
       return {
         offset: offset - word.length,
-        message: `YAML reads '${word}' as a key, and there is no comma before it`,
-        hint: `write a comma; where it belongs to the text before, ${QUOTE}`,
+        message: `YAML reads '${word}' as a key, but the comma before it is missing`,
+        hint: `add a comma, or if this is part of the previous value, ${QUOTE}`,
       };
     }
     const ternary = before.includes(' ? ')
-      ? "; there is no 'a ? b : c' here, use and, or, not"
+      ? "; 'a ? b : c' is not supported, so use 'and', 'or' and 'not'"
       : '';
     return {
       offset,
@@ -59,21 +58,21 @@ export function explainSyntaxError(text: string, offset: number, reason: string)
   if (reason.startsWith('missed comma') && '[]{}'.includes(here)) {
     return {
       offset,
-      message: `inside { } or [ ] an unquoted text ends at a comma or a bracket; YAML stops at this '${here}'`,
+      message: `YAML stops at this '${here}': inside { } or [ ], an unquoted value ends at a comma or bracket`,
       hint: `${QUOTE}: 'x["a","b"] == 1'`,
     };
   }
   if (text.startsWith('```', offset)) {
-    const message = 'a fence of Markdown, and no YAML';
-    return { offset, message, hint: 'leave the lines out that begin with ```' };
+    const message = 'this is a Markdown code fence, not YAML';
+    return { offset, message, hint: 'remove the lines that start with ```' };
   }
   if ('@`%'.includes(here) && here !== '') {
-    return { offset, message: `an unquoted text can't begin with '${here}' in YAML`, hint: QUOTE };
+    return { offset, message: `an unquoted YAML value cannot start with '${here}'`, hint: QUOTE };
   }
   if ('}]'.includes(here) && here !== '') {
-    return { offset, message: `this '${here}' closes nothing` };
+    return { offset, message: `this '${here}' has no matching opening bracket` };
   }
-  return { offset, message: `not valid YAML: ${reason}` };
+  return { offset, message: `invalid YAML: ${reason}` };
 }
 
 /** `-id: a` in this line or the one before is a key to YAML, and no entry of a list. */
@@ -87,7 +86,7 @@ function gluedDash(text: string, lineStart: number): Explanation | undefined {
     const [, indent = '', entry = ''] = match;
     return {
       offset: start + indent.length,
-      message: 'a dash that begins an entry of a list has a blank after it',
+      message: 'the dash of a list item must be followed by a space',
       hint: `write - ${entry.trimEnd()}`,
     };
   }
@@ -107,9 +106,9 @@ function gluedKey(text: string, lineStart: number): Explanation | undefined {
     offset: start + indent.length,
     message:
       colon !== undefined
-        ? `after '${key}' stands a colon of another kind ('${colon}')`
+        ? `'${key}' is followed by a non-ASCII colon ('${colon}')`
         : /^\s/u.test(value)
-          ? `after '${key}:' stands a blank of another kind (a no-break space)`
+          ? `'${key}:' is followed by a special space character, such as a no-break space`
           : `'${key}:${value}' has no space after its colon`,
     hint: `write ${key}: ${value.trim()}`,
   };
@@ -138,10 +137,10 @@ export function explainValue(text: string, node: YamlNode): string | undefined {
   if (node.type !== 'scalar' || !node.plain) return undefined;
   const rest = /^[ \t]+#[^\n]*/.exec(text.slice(node.end));
   if (rest !== null) {
-    return `YAML takes '${rest[0].trim()}' as a comment; if it belongs to the text, ${QUOTE}`;
+    return `YAML reads '${rest[0].trim()}' as a comment; if it is part of the value, ${QUOTE}`;
   }
   if (node.inFlow && unbalanced(node.text)) {
-    return `inside { } or [ ] a comma ends an unquoted text: YAML read only '${node.text}'; ${QUOTE}`;
+    return `inside { } or [ ], a comma ends an unquoted value, so YAML read only '${node.text}'; ${QUOTE}`;
   }
   return undefined;
 }
@@ -152,7 +151,7 @@ export function explainKey(text: string, key: string, keyOffset: number): string
   if (!/^\s*[,}\]]/.test(after) || !text.startsWith(key, keyOffset)) return undefined;
   if (/^[^:]*:\S/.test(key))
     return `a key needs a space after its colon: '${key.replace(':', ': ')}'`;
-  return `inside { } a comma ends an unquoted text, and YAML reads '${key}' as a key of its own; ${QUOTE}`;
+  return `inside { }, a comma ends an unquoted value, so YAML reads '${key}' as a separate key; ${QUOTE}`;
 }
 
 function unbalanced(text: string): boolean {

@@ -59,7 +59,10 @@ class TreeBuilder {
     if (this.#next < this.#events.length) {
       this.#next += 1;
       const { offset } = this.#read(false, 0);
-      throw new YamlRefusal(offset, 'a second YAML document starts here; one file, one document');
+      throw new YamlRefusal(
+        offset,
+        'a second YAML document starts here, but a file may contain only one',
+      );
     }
     return root;
   }
@@ -99,7 +102,7 @@ class TreeBuilder {
       case EVENT_ID.ALIAS:
         return this.#alias(event.anchorStart, event.anchorEnd);
       default:
-        throw new YamlRefusal(fallbackOffset, 'the document ends too early');
+        throw new YamlRefusal(fallbackOffset, 'unexpected end of the document');
     }
   }
 
@@ -108,7 +111,7 @@ class TreeBuilder {
     while (this.#events[this.#next]?.type !== EVENT_ID.POP) {
       const key = this.#read(flow, start);
       if (key.node.type !== 'scalar') {
-        throw new YamlRefusal(key.offset, 'a key must be a plain word, not a list or a map');
+        throw new YamlRefusal(key.offset, 'a key must be a string, not a list or a map');
       }
       const name = key.node.text;
       if (name === '__proto__') throw new YamlRefusal(key.offset, `'${name}' cannot be a key`);
@@ -124,7 +127,7 @@ class TreeBuilder {
         const line = this.#text.slice(0, before.keyOffset).split(/\r\n|\n|\r/u).length;
         throw new YamlRefusal(
           key.offset,
-          `'${name}' is given twice; first in line ${String(line)}`,
+          `duplicate key '${name}' (first used on line ${String(line)})`,
         );
       }
       mapping.entries.set(name, { ...value, keyOffset: key.offset, merged: false });
@@ -141,7 +144,7 @@ class TreeBuilder {
     const [, digits = '', unitName = ''] = /^(\d+)(.*)$/su.exec(node.text) ?? [];
     throw new YamlRefusal(
       offset - whole.length - 1,
-      `inside { } a comma ends a value: '${whole},${node.text}' is none`,
+      `'${whole},${node.text}' is not one value: inside { }, a comma ends a value`,
       withoutComma(whole, digits, unitName),
     );
   }
@@ -153,7 +156,7 @@ class TreeBuilder {
     let size = 0;
     for (const source of sources) {
       if (source.node.type !== 'mapping') {
-        throw new YamlRefusal(source.offset, "'<<' merges a map or a list of maps");
+        throw new YamlRefusal(source.offset, "'<<' needs a map or a list of maps");
       }
       if (into.merges !== undefined) {
         this.#expand(this.#sizeOf(source.node), source.offset);
@@ -175,17 +178,17 @@ class TreeBuilder {
     const anchor = this.#anchors.get(name);
     if (anchor === undefined) {
       const hint =
-        "a text that begins with * must be quoted; an alias needs an anchor '&name' before it";
+        "quote a value that starts with *, or define the anchor '&name' before the alias";
       throw new YamlRefusal(
         offset,
-        `YAML reads '*${name}' as an alias, and there is no anchor '${name}'`,
+        `YAML reads '*${name}' as an alias, but the anchor '${name}' is not defined`,
         hint,
       );
     }
     if (anchor.node === undefined) {
       throw new YamlRefusal(
         offset,
-        `the alias '*${name}' is inside its own anchor: that never ends`,
+        `circular alias: '*${name}' is used inside the value that it refers to`,
       );
     }
     this.#expand(this.#sizeOf(anchor.node), offset);
@@ -196,7 +199,7 @@ class TreeBuilder {
     this.#expansion += nodes;
     if (this.#expansion > this.#options.maxExpansion) {
       const limit = String(this.#options.maxExpansion);
-      throw new YamlRefusal(offset, `aliases expand to more than ${limit} nodes`);
+      throw new YamlRefusal(offset, `aliases expand to more than ${limit} YAML nodes`);
     }
   }
 
@@ -209,7 +212,8 @@ class TreeBuilder {
       event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED;
     const offset = empty ? fallbackOffset : event.valueStart - (quoted ? 1 : 0);
     // commands, names, paths and variables end at one: half of the text would be lost without a word
-    if (text.includes('\0')) throw new YamlRefusal(offset, 'a NUL: no text can have one here');
+    if (text.includes('\0'))
+      throw new YamlRefusal(offset, 'a string cannot contain a NUL character');
     const tag = this.#refuseTag(event, ['!!str', '!!int', '!!float', '!!bool', '!!null']);
     const resolved =
       plain && tag !== '!!str' ? resolvePlain(text, this.#options.yaml11Booleans) : text;
@@ -260,7 +264,7 @@ class TreeBuilder {
     throw new YamlRefusal(
       event.tagStart,
       `YAML reads '${tag}' as a tag`,
-      "write 'not …' for a negation, or quote the text",
+      "write 'not …' for a negation, or put the value in quotes",
     );
   }
 }

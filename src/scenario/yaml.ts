@@ -84,7 +84,7 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
 
 function refusal(position: SourcePosition, message: string, hint?: string): ChaosError {
   const problem = { position, message, ...(hint === undefined ? {} : { hint }) };
-  return new ChaosError('invalid', `${position.file} is not readable as YAML`, {
+  return new ChaosError('invalid', `cannot parse ${position.file} as YAML`, {
     problems: [problem],
   });
 }

@@ -8,7 +8,7 @@ const CONFIGURATIONS = ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc
 /** A router: BIRD 2. */
 export const bird: Image = {
   name: 'bird',
-  about: 'a router: BIRD 2 with the bound /etc/bird/bird.conf',
+  about: 'a BIRD 2 router, configured by a bind to /etc/bird/bird.conf',
   standsFor: ['pierky/bird', 'bird2', 'bird-router'],
   level: 'pid',
   packages: ['bird2'],

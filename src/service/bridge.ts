@@ -9,7 +9,7 @@ const BATCH = '/run/bridge.ip';
  */
 export const bridge: Image = {
   name: 'bridge',
-  about: 'a switch: a Linux bridge (br0) over all links of the node, with STP if wanted',
+  about: "a switch: a Linux bridge (br0) across all of the node's links, with optional STP",
   standsFor: [],
   level: 'pid',
   packages: [],
@@ -19,10 +19,11 @@ export const bridge: Image = {
     STP: "'on' or 'off' (default)",
     BRIDGE_PRIORITY: 'bridge priority, 0..65535 (default 32768); the lowest becomes root',
     HELLO_TIME: 'seconds between BPDUs, 1..10 (default 2)',
-    MAX_AGE: 'seconds until a BPDU that was heard is forgotten, 6..40 (default 20)',
-    FORWARD_DELAY: 'seconds in listening and again in learning, 2..30 (default 15)',
-    AGEING_TIME: 'seconds until a MAC address that was learned is forgotten (default 300)',
-    'PORT_COST_<if>': 'STP path cost of a port, 1..65535 (default 2: a veth says 10 Gbit/s)',
+    MAX_AGE: 'seconds until a received BPDU expires, 6..40 (default 20)',
+    FORWARD_DELAY: 'seconds in each of the listening and learning states, 2..30 (default 15)',
+    AGEING_TIME: 'seconds until a learned MAC address expires (default 300)',
+    'PORT_COST_<if>':
+      'STP path cost of a port, 1..65535 (default 2, because a veth reports 10 Gbit/s)',
     'PORT_PRIORITY_<if>': 'STP priority of a port, 0..63 (default 32)',
   },
   sysctls: {
@@ -53,12 +54,12 @@ function refuseEnvironment(
   const ports = portsOf(node, links).map((port) => port.interface);
   const complaints = Object.entries(node.env).flatMap(([variable, value]) => {
     if (variable === 'STP') {
-      const message = `STP is '${value}'`;
+      const message = `invalid value '${value}' for STP`;
       return ['on', 'off'].includes(value) ? [] : [{ variable, message, expected: 'on or off' }];
     }
     const [, ofPort, port] = /^(PORT_COST|PORT_PRIORITY)_(.+)$/.exec(variable) ?? [];
     if (port !== undefined && !ports.includes(port)) {
-      const message = `'${variable}': switch '${node.name}' has no link at '${port}'`;
+      const message = `'${variable}': switch '${node.name}' has no link on interface '${port}'`;
       return [{ variable, message, expected: `one of ${ports.join(', ')}` }];
     }
     const range = RANGES[ofPort ?? variable];
@@ -66,7 +67,13 @@ function refuseEnvironment(
     const whole = WHOLE.includes(ofPort ?? variable);
     return inRange(value, range, whole)
       ? []
-      : [{ variable, message: `${variable} is '${value}'`, expected: expectation(range, whole) }];
+      : [
+          {
+            variable,
+            message: `invalid value '${value}' for ${variable}`,
+            expected: expectation(range, whole),
+          },
+        ];
   });
   return complaints.length > 0 ? complaints : refuseTimers(node.env);
 }
@@ -94,7 +101,7 @@ function inRange(value: string, [min, max]: readonly [number, number], whole: bo
 }
 
 function expectation([min, max]: readonly [number, number], whole: boolean): string {
-  return `${whole ? 'a whole number' : 'seconds'}, ${min} to ${max}`;
+  return `${whole ? 'a whole number' : 'a number of seconds'} from ${min} to ${max}`;
 }
 
 interface Port {

@@ -36,6 +36,6 @@ export function complaintsIn(log: string, complaints: Complaints | undefined): r
   if (more <= 1) return all;
   return [
     ...all.slice(0, MOST),
-    { message: `${String(more)} more such lines in its log`, isOtherLab: false },
+    { message: `${String(more)} more lines like these in its log`, isOtherLab: false },
   ];
 }

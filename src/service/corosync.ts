@@ -8,7 +8,7 @@ const CIB = '/var/lib/pacemaker/cib/cib.xml';
 /** A member of a cluster. */
 export const corosync: Image = {
   name: 'corosync',
-  about: `a cluster member: corosync with the bound ${COROSYNC}; pacemaker, if ${RESOURCES} is bound`,
+  about: `a corosync cluster member, configured by a bind to ${COROSYNC}; also runs pacemaker if ${RESOURCES} is bound`,
   standsFor: [],
   level: 'pid',
   takes: { memoryMb: 30, processes: 5 },

@@ -9,7 +9,7 @@ const CLUSTER = 'ETCD_INITIAL_CLUSTER';
 /** A member of an etcd cluster. Every option of etcd's is an environment variable of its own: ETCD_HEARTBEAT_INTERVAL, ... */
 export const etcd: Image = {
   name: 'etcd',
-  about: 'a member of an etcd cluster, called as the node is',
+  about: 'an etcd cluster member, named after the node',
   standsFor: ['coreos/etcd', 'etcd-development/etcd', 'bitnami/etcd'],
   level: 'pid',
   takes: { memoryMb: 40, processes: 3 },
@@ -20,9 +20,9 @@ export const etcd: Image = {
   privateDirectories: [{ path: '/var/lib/etcd', mode: 0o700, outlivesPower: true }],
   environment: {
     [CLUSTER]:
-      'the members: n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380,...; default: this one alone',
+      'the cluster members, such as n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 (default: only this node)',
     'ETCD_<option>':
-      "any option of etcd's: ETCD_HEARTBEAT_INTERVAL, ETCD_ELECTION_TIMEOUT, ... (ms)",
+      'any etcd option, such as ETCD_HEARTBEAT_INTERVAL or ETCD_ELECTION_TIMEOUT (both in ms)',
   },
   sysctls: {},
   refuse: refuseCluster,
@@ -53,7 +53,7 @@ function refuseCluster(node: TopologyNode): readonly EnvironmentComplaint[] {
   const members = membersOf(node);
   const wrong = members.find(({ url }) => !isPeerUrl(url));
   if (wrong !== undefined) {
-    const message = `'${wrong.name}${wrong.url === '' ? '' : `=${wrong.url}`}' is no member of a cluster`;
+    const message = `'${wrong.name}${wrong.url === '' ? '' : `=${wrong.url}`}' is not a valid cluster member`;
     return [{ variable: CLUSTER, message, expected: 'name=http://address:2380' }];
   }
   const own = nameOf(node);

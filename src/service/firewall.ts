@@ -16,7 +16,8 @@ const CONNTRACKD = '/etc/conntrackd/conntrackd.conf';
 /** A firewall is several daemons in one node; which, the bound files say. */
 export const firewall: Image = {
   name: 'firewall',
-  about: `a firewall: of nftables, conntrackd, FRRouting, keepalived those whose configuration is bound`,
+  about:
+    'a firewall that runs each of nftables, conntrackd, FRRouting and keepalived whose configuration is bound',
   standsFor: [],
   level: 'pid',
   takes: { memoryMb: 25, processes: 6 },
@@ -28,7 +29,7 @@ export const firewall: Image = {
     { path: '/run/lock', mode: 0o1777 },
   ],
   environment: {
-    '<any>': "a definition '$NAME' for a keepalived.conf that says 'include node.conf'",
+    '<any>': "available as '$NAME' in a keepalived.conf that contains 'include node.conf'",
   },
   sysctls: {
     ...routerSysctls,

@@ -96,7 +96,7 @@ export function frrStart(node: TopologyNode, files: BoundFiles): ImageStart {
       complaints: USES_MPLS.test(config ?? '') ? withMpls : complaints,
       ...(daemon === 'mgmtd'
         ? { ifPresent: true as const }
-        : daemon !== 'zebra' && { lostWithout: 'what the configuration says to it does nothing' }),
+        : daemon !== 'zebra' && { lostWithout: 'its configuration has no effect' }),
       reconfigure: reloadCommand(daemon, config !== undefined),
     }),
   );
@@ -136,11 +136,11 @@ export function frrNotices(node: TopologyNode, files: BoundFiles): readonly stri
   const off = daemonsSpokenOf(files).filter((daemon) => OFF.includes(settings.get(daemon) ?? ''));
   if (off.length === 0) return [];
   const lines = off.map((daemon) => `${daemon}=yes`).join(', ');
-  const what = `the configuration of FRR is for ${off.join(', ')}`;
+  const what = `the FRR configuration needs ${off.join(', ')}`;
   return [
     daemons === undefined
-      ? `${what}: started, though no ${DAEMONS_FILE} is bound; elsewhere one must say ${lines}`
-      : `${what}, which ${DAEMONS_FILE} does not turn on: those lines do nothing; write there ${lines}`,
+      ? `${what}, which chaos started although no ${DAEMONS_FILE} is bound; outside chaos, that file must contain ${lines}`
+      : `${what}, which ${DAEMONS_FILE} does not enable, so that part has no effect; set ${lines} in that file`,
   ];
 }
 

@@ -6,7 +6,7 @@ import { routerSysctls } from './sysctl.ts';
 export const frr: Image = {
   name: 'frr',
   about:
-    'a router: FRRouting, with the daemons that the bound /etc/frr/daemons turns on, else those of frr.conf',
+    'an FRRouting router; runs the daemons enabled in a bound /etc/frr/daemons, or otherwise the daemons that frr.conf needs',
   standsFor: [
     'frrouting/frr',
     'frrouting/frr-debian',

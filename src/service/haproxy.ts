@@ -8,7 +8,7 @@ const PID_FILE = '/run/haproxy.pid';
 export const haproxy: Image = {
   name: 'haproxy',
   about:
-    'a load balancer: haproxy with the bound haproxy.cfg, in /usr/local/etc/haproxy or /etc/haproxy',
+    'an HAProxy load balancer, configured by a bind to haproxy.cfg in /usr/local/etc/haproxy or /etc/haproxy',
   standsFor: ['haproxytech/haproxy-debian', 'haproxytech/haproxy-alpine', 'bitnami/haproxy'],
   level: 'pid',
   packages: ['haproxy'],

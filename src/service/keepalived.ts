@@ -5,7 +5,7 @@ import { routerSysctls } from './sysctl.ts';
 /** A VRRP router. */
 export const keepalived: Image = {
   name: 'keepalived',
-  about: 'a VRRP router: keepalived with the bound /etc/keepalived/keepalived.conf',
+  about: 'a keepalived VRRP router, configured by a bind to /etc/keepalived/keepalived.conf',
   standsFor: ['osixia/keepalived'],
   level: 'pid',
   packages: ['keepalived'],
@@ -13,7 +13,7 @@ export const keepalived: Image = {
   // /etc/keepalived must stay visible: keepalived 2.3 reads keepalived.config-opts from it
   privateDirectories: [],
   environment: {
-    '<any>': "a definition '$NAME' for a keepalived.conf that says 'include node.conf'",
+    '<any>': "available as '$NAME' in a keepalived.conf that contains 'include node.conf'",
   },
   sysctls: routerSysctls,
   start: (node, _links, files) => ({

@@ -18,7 +18,7 @@ const CLIENTS = /^(?:mariadb|mysql)(?:-?(?:admin|check|dump|import|show|slap))?$
 /** A MariaDB server, alone or a member of a Galera cluster, or that cluster's arbitrator. */
 export const mariadb: Image = {
   name: 'mariadb',
-  about: 'a MariaDB server, alone or a member of a Galera cluster; or the arbitrator of one',
+  about: 'a standalone MariaDB server, a Galera cluster member or a Galera arbitrator',
   standsFor: ['mysql', 'bitnami/mariadb', 'bitnami/mariadb-galera'],
   level: 'pid',
   takes: { memoryMb: 200, processes: 5 },
@@ -32,12 +32,13 @@ export const mariadb: Image = {
   ],
   environment: {
     GALERA_MEMBERS:
-      'addresses of all members, the first of which founds the cluster: 10.0.0.1,10.0.0.2',
-    GALERA_ADDRESS: 'which of them is this node',
-    GALERA_ARBITRATOR: "'on': garbd, which has a vote and no data",
-    MARIADB_SETTINGS: 'more of my.cnf, separated by semicolons: innodb_flush_log_at_trx_commit=2',
+      'the addresses of all members, such as 10.0.0.1,10.0.0.2; the first one bootstraps the cluster',
+    GALERA_ADDRESS: 'the address of this node in GALERA_MEMBERS',
+    GALERA_ARBITRATOR: "'on' runs garbd, which votes but stores no data",
+    MARIADB_SETTINGS:
+      'extra my.cnf settings, separated by semicolons: innodb_flush_log_at_trx_commit=2',
     MARIADB_RESTART:
-      'seconds after which a server that has aborted starts again (systemd: 5); default: it stays dead',
+      'restart the server this many seconds after it aborts (systemd uses 5; default: no restart)',
   },
   sysctls: {},
   refuse: refuseEnvironment,
@@ -53,21 +54,21 @@ function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint
   const { GALERA_ADDRESS: own, GALERA_ARBITRATOR: arbitrator = 'off' } = env;
   const { MARIADB_RESTART: restart = '' } = env;
   if (!/^\d*$/.test(restart)) {
-    const message = `MARIADB_RESTART is '${restart}'`;
+    const message = `invalid value '${restart}' for MARIADB_RESTART`;
     return [{ variable: 'MARIADB_RESTART', message, expected: 'seconds, such as 5' }];
   }
   if (!['on', 'off'].includes(arbitrator)) {
-    const message = `GALERA_ARBITRATOR is '${arbitrator}'`;
+    const message = `invalid value '${arbitrator}' for GALERA_ARBITRATOR`;
     return [{ variable: 'GALERA_ARBITRATOR', message, expected: 'on or off' }];
   }
   if (arbitrator === 'on') {
     if (members.length > 0) return [];
-    const message = 'an arbitrator of no cluster';
-    return [{ variable: 'GALERA_ARBITRATOR', message, expected: 'GALERA_MEMBERS as well' }];
+    const message = 'an arbitrator needs a cluster to join';
+    return [{ variable: 'GALERA_ARBITRATOR', message, expected: 'GALERA_MEMBERS to be set' }];
   }
   if (members.length === 0 || (own !== undefined && members.includes(own))) return [];
   const message =
-    own === undefined ? 'which member this node is, is not said' : `'${own}' is no member`;
+    own === undefined ? 'GALERA_ADDRESS is not set' : `'${own}' is not in GALERA_MEMBERS`;
   return [{ variable: 'GALERA_ADDRESS', message, expected: `one of ${members.join(', ')}` }];
 }
 

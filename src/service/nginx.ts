@@ -10,7 +10,7 @@ const UNPRIVILEGED = ['nginxinc/nginx-unprivileged', 'bitnami/nginx'];
 export const nginx: Image = {
   name: 'nginx',
   about:
-    'a web server: nginx with the bound /etc/nginx/nginx.conf or conf.d, else with a page on port 80',
+    'an nginx web server, configured by a bind to /etc/nginx/nginx.conf or conf.d; serves a page on port 80 by default',
   standsFor: [
     'nginxinc/nginx-unprivileged',
     'nginxdemos/hello',

@@ -31,7 +31,7 @@ const COMPLAINTS: Complaints = {
  */
 export const openvswitch: Image = {
   name: 'openvswitch',
-  about: 'a switch: Open vSwitch with a bridge (br0) over all links of the node, and RSTP',
+  about: "a switch: an Open vSwitch bridge (br0) across all of the node's links, with RSTP",
   standsFor: [],
   level: 'pid',
   takes: { memoryMb: 24, processes: 10 },

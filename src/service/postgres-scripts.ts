@@ -70,10 +70,10 @@ done
 
 /** For operators and for \`act:\` steps. */
 export const OPERATOR_SCRIPT: string = `#!/bin/sh
-# pg-node promote             this standby becomes a primary
-# pg-node follow HOST         it gives up what HOST does not have (pg_rewind), and follows it
-# pg-node rebuild HOST        it copies HOST anew, and follows it
-# pg-node synchronous [NAMES] commits wait for these standbys: 'pg-b', 'ANY 1 (pg-b, pg-c)'; nothing: for none
+# pg-node promote             promote this standby to a primary
+# pg-node follow HOST         discard changes that HOST lacks (pg_rewind), then replicate from HOST
+# pg-node rebuild HOST        take a new base backup from HOST, then replicate from HOST
+# pg-node synchronous [NAMES] make commits wait for these standbys: 'pg-b', 'ANY 1 (pg-b, pg-c)'; omit NAMES for none
 set -eu
 asked=/run/postgresql/asked
 result=/run/postgresql/result

@@ -10,8 +10,7 @@ const CLIENTS = /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|
 /** A PostgreSQL server: a primary, or a standby of another node's. */
 export const postgres: Image = {
   name: 'postgres',
-  about:
-    'a PostgreSQL server: a primary, or a standby of another one; pg-node promotes and rebuilds it',
+  about: 'a PostgreSQL primary or standby; use the pg-node command to promote or rebuild it',
   standsFor: ['postgresql', 'bitnami/postgresql'],
   level: 'pid',
   takes: { memoryMb: 100, processes: 9 },
@@ -25,13 +24,13 @@ export const postgres: Image = {
   ],
   environment: {
     POSTGRES_FOLLOWS:
-      'a standby: the address of the server that it copies and follows; default: a primary',
+      'the address of the server to replicate from, which makes this node a standby (default: a primary)',
     POSTGRES_SYNCHRONOUS:
-      "standbys that a commit waits for, as synchronous_standby_names has them: 'pg-b'; default: none",
+      "the standbys that a commit waits for, in synchronous_standby_names syntax, such as 'pg-b' (default: none)",
     POSTGRES_SETTINGS:
-      'more of postgresql.conf, separated by semicolons: wal_receiver_timeout=5s; work_mem=8MB',
-    POSTGRES_USER: 'a superuser beside postgres; everybody is trusted, whatever the password',
-    POSTGRES_DB: 'a database beside postgres',
+      'extra postgresql.conf settings, separated by semicolons: wal_receiver_timeout=5s; work_mem=8MB',
+    POSTGRES_USER: 'a superuser to create in addition to postgres; passwords are not checked',
+    POSTGRES_DB: 'a database to create in addition to postgres',
   },
   sysctls: {},
   refuse: refuseSettings,
@@ -46,12 +45,12 @@ function refuseSettings({ env }: TopologyNode): readonly EnvironmentComplaint[] 
   const wrong = settingsOf(env).find((setting) => !/^[a-z_.]+\s*=\s*\S/i.test(setting));
   const complaints: EnvironmentComplaint[] = [];
   if (wrong !== undefined) {
-    const message = `'${wrong}' is no setting`;
+    const message = `'${wrong}' is not a valid setting`;
     complaints.push({ variable: 'POSTGRES_SETTINGS', message, expected: 'name=value; name=value' });
   }
   const { POSTGRES_FOLLOWS: follows } = env;
   if (follows !== undefined && !/^[\w.:-]+$/.test(follows)) {
-    const message = `'${follows}' is no address`;
+    const message = `'${follows}' is not a valid address`;
     complaints.push({
       variable: 'POSTGRES_FOLLOWS',
       message,

@@ -3,7 +3,7 @@ import type { Image } from './service.ts';
 /** The third vote of clusters of two. */
 export const qnetd: Image = {
   name: 'qnetd',
-  about: 'the server of quorum devices: corosync-qnetd, without TLS',
+  about: 'a quorum device server (corosync-qnetd) without TLS',
   standsFor: [],
   level: 'pid',
   packages: ['corosync-qnetd'],

@@ -19,8 +19,7 @@ const MASTER = 'mymaster';
 /** A Redis server, a sentinel, or both. */
 export const redis: Image = {
   name: 'redis',
-  about:
-    'a Redis server: a master, or a replica of another one; with a sentinel beside it if wanted',
+  about: 'a Redis master or replica, with an optional sentinel',
   standsFor: ['bitnami/redis', 'bitnami/redis-sentinel', 'redis-sentinel'],
   level: 'pid',
   packages: ['redis-server'],
@@ -31,14 +30,15 @@ export const redis: Image = {
     { path: '/var/lib/redis', mode: 0o750, user: 'redis', group: 'redis', outlivesPower: true },
   ],
   environment: {
-    REDIS_FOLLOWS: 'a replica: the address of its master at the start; default: a master',
+    REDIS_FOLLOWS:
+      'the address of the initial master, which makes this node a replica (default: a master)',
     REDIS_SETTINGS:
-      'more of redis.conf, separated by semicolons: min-replicas-to-write 1; maxmemory 64mb',
-    REDIS_SERVER: "'off': a sentinel alone",
-    SENTINEL_WATCHES: 'a sentinel runs here too: the address of the master at the start',
-    SENTINEL_QUORUM: 'so many sentinels must find the master dead (default 2)',
+      'extra redis.conf settings, separated by semicolons: min-replicas-to-write 1; maxmemory 64mb',
+    REDIS_SERVER: "'off' runs only the sentinel",
+    SENTINEL_WATCHES: 'the address of the initial master; starts a sentinel that monitors it',
+    SENTINEL_QUORUM: 'the number of sentinels that must agree that the master is down (default 2)',
     SENTINEL_SETTINGS:
-      'of the watched master, separated by semicolons: down-after-milliseconds 5000; failover-timeout 60000',
+      'sentinel settings for the monitored master, separated by semicolons: down-after-milliseconds 5000; failover-timeout 60000',
   },
   sysctls: {},
   refuse: refuseEnvironment,
@@ -53,20 +53,24 @@ function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint
     const value = env[variable];
     if (value === undefined || ADDRESS.test(value)) continue;
     const expected = '10.0.0.1 or 10.0.0.1:6379';
-    complaints.push({ variable, message: `'${value}' is no address`, expected });
+    complaints.push({ variable, message: `'${value}' is not a valid address`, expected });
   }
   const { SENTINEL_QUORUM: quorum = '2', REDIS_SERVER: server = 'on' } = env;
   if (!/^[1-9]\d*$/.test(quorum)) {
-    const message = `SENTINEL_QUORUM is '${quorum}'`;
-    complaints.push({ variable: 'SENTINEL_QUORUM', message, expected: 'a whole number from 1' });
+    const message = `invalid value '${quorum}' for SENTINEL_QUORUM`;
+    complaints.push({
+      variable: 'SENTINEL_QUORUM',
+      message,
+      expected: 'a whole number of at least 1',
+    });
   }
   if (!['on', 'off'].includes(server)) {
-    const message = `REDIS_SERVER is '${server}'`;
+    const message = `invalid value '${server}' for REDIS_SERVER`;
     complaints.push({ variable: 'REDIS_SERVER', message, expected: 'on or off' });
   }
   if (server === 'off' && env['SENTINEL_WATCHES'] === undefined) {
-    const message = 'neither a server nor a sentinel runs here';
-    complaints.push({ variable: 'REDIS_SERVER', message, expected: 'SENTINEL_WATCHES as well' });
+    const message = 'the node would run neither a server nor a sentinel';
+    complaints.push({ variable: 'REDIS_SERVER', message, expected: 'SENTINEL_WATCHES to be set' });
   }
   return complaints;
 }

@@ -43,7 +43,7 @@ export const images: Readonly<Record<string, Image>> = {
 /** An image that none of ours stands for, in a container: what it starts is its own affair. */
 export const foreignImage: Image = {
   ...linux,
-  ...{ name: '', about: 'an image as it is', standsFor: [], level: 'pid' },
+  ...{ name: '', about: 'an unmodified image', standsFor: [], level: 'pid' },
   ...{ packages: [], programs: [], privateDirectories: [] },
 };
 

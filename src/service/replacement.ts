@@ -63,7 +63,7 @@ export function ignoredByBuiltIn(node: TopologyNode, bound: () => BoundTexts): r
 /** The notice for a `cmd` or `entrypoint` whose program is not in the built-in image. The image's daemons start instead. */
 export function missingCommand(node: TopologyNode): Ignored {
   const command = node.settings?.command ?? [];
-  const message = `${command[0] ?? ''} is not here: the built-in image "${node.mappedImage}" ignores the command and starts as usual`;
+  const message = `${command[0] ?? ''} was not found: the built-in image "${node.mappedImage}" ignores the command and starts as usual`;
   if (isDefaultCommand(node.mappedImage, command) || isAccepted(node, 'cmd')) {
     return { key: 'cmd', message };
   }

@@ -5,7 +5,7 @@ import type { BoundFiles, EnvironmentComplaint, Image, ImageStart } from './serv
 /** A host with many programs. */
 export const tools: Image = {
   name: 'tools',
-  about: 'a plain host with the programs of network tool boxes',
+  about: 'a plain Linux host with common network tools',
   standsFor: [
     'alpine',
     'busybox',
@@ -81,7 +81,7 @@ const CERTIFICATE = '/certs/server.crt';
 export const multitool: Image = {
   ...tools,
   name: 'multitool',
-  about: 'the same host with a web server, whose page says the name of the node',
+  about: 'the tools image plus a web server whose page shows the node name',
   standsFor: [
     'network-multitool',
     'wbitt/network-multitool',
@@ -93,8 +93,8 @@ export const multitool: Image = {
   packages: [...tools.packages, 'nginx-light'],
   programs: nginxPrograms,
   environment: {
-    HTTP_PORT: `the port of its web server (default ${PORTS.HTTP_PORT})`,
-    HTTPS_PORT: `the same with TLS, by a certificate of its own (default ${PORTS.HTTPS_PORT})`,
+    HTTP_PORT: `the HTTP port of the web server (default ${PORTS.HTTP_PORT})`,
+    HTTPS_PORT: `the HTTPS port, with a self-signed certificate (default ${PORTS.HTTPS_PORT})`,
   },
   refuse: refusePorts,
   start: (node, _links, files) => startMultitool(node, files),
@@ -108,7 +108,13 @@ function refusePorts({ env }: TopologyNode): readonly EnvironmentComplaint[] {
       (/^\d{1,5}$/.test(value) && Number(value) > 0 && Number(value) < 65_536)
     )
       return [];
-    return [{ variable, message: `${variable} is '${value}'`, expected: 'a port, 1 to 65535' }];
+    return [
+      {
+        variable,
+        message: `invalid value '${value}' for ${variable}`,
+        expected: 'a port from 1 to 65535',
+      },
+    ];
   });
 }
 

@@ -70,20 +70,21 @@ const MANAGERS = ['apk', 'apt', 'apt-get', 'dnf', 'yum', 'pacman', 'microdnf'];
 
 /** Debian's archive (main) has none of these. */
 const ELSEWHERE = ['mcjoin', 'netperf'];
-const PULLED = 'an image that has it can be fetched: chaos images pull REFERENCE';
+const PULLED = 'pull an image that includes it: chaos images pull REFERENCE';
 
 /** In the lab file. */
 function added(name: string): string {
-  return `a node has it beside its image with config: {vars: {chaos: {packages: [${name}]}}}`;
+  return `add the package to the node with config: {vars: {chaos: {packages: [${name}]}}}`;
 }
 
 /** What to do about a program of an `exec` line that is not in the node's image. */
 export function adviceFor(program: string): string | undefined {
-  if (MANAGERS.includes(program)) return `nodes install nothing; ${added('NAME')}`;
+  if (MANAGERS.includes(program))
+    return `nodes cannot install packages at run time; ${added('NAME')}`;
   const wanted = Object.hasOwn(PACKAGES, program) ? PACKAGES[program] : undefined;
   if (wanted === undefined) return undefined;
   const image = Object.values(images).find(({ packages }) => packages.includes(wanted));
   if (ELSEWHERE.includes(wanted)) return PULLED;
   if (image === undefined) return added(wanted);
-  return `the image ${image.name} has it: --image OLD=${image.name}; or ${added(wanted)}`;
+  return `use the image ${image.name}, which includes it (--image OLD=${image.name}), or ${added(wanted)}`;
 }

@@ -28,11 +28,11 @@ export async function containerAgain(act: UndoActOf<'container'>): Promise<strin
   const docker = await dockerAt(act.container.docker);
   const container = docker.getContainer(act.container.id);
   const info = await orGone(container.inspect());
-  if (info === null) return `${node}: its container is gone`;
+  if (info === null) return `${node}: the container no longer exists`;
   const { Paused, Running } = info.State;
   if (want === 'unpaused' && Paused) await container.unpause();
   if (want === 'started' && !Running) await container.start();
-  return `${node}: its container runs`;
+  return `${node}: the container is running`;
 }
 
 /** What somebody asked Docker to create, and died, may be there only later: it is looked for again. */
@@ -79,7 +79,7 @@ export async function orGone<T>(asked: Promise<T>): Promise<T | null> {
 export function removeDirectories({ paths }: UndoActOf<'remove-directories'>): string {
   for (const path of paths) {
     if (!isAbsolute(path) || !OUR_DIRECTORY.test(basename(path))) {
-      throw new Error(`${path} does not bear our name`);
+      throw new Error(`${path} was not removed: its name is not that of a chaos directory`);
     }
     rmSync(path, { recursive: true, force: true });
   }

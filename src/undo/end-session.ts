@@ -22,7 +22,7 @@ export async function endSession(leader: ProcessMark): Promise<void> {
     if (left.length === 0) return;
     if (waitedMs > GONE_WITHIN_MS) {
       const names = left.map(processName).join(', ');
-      throw new Error(`processes of the engine that do not end: ${names}`);
+      throw new Error(`these engine processes did not exit: ${names}`);
     }
     for (const one of left) sendSignal(one, 'SIGKILL');
     await wait(LOOK_EVERY_MS);

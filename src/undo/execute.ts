@@ -50,7 +50,7 @@ export async function executeUndo(act: UndoAct, place: UndoPlace): Promise<strin
       return removeDirectories(act);
     case 'remove-control-group':
       await removeControlGroup(act.name);
-      return `control group ${act.name} removed`;
+      return `cgroup ${act.name} removed`;
     case 'remove-records':
       return removeRecords(act, place);
     default:
@@ -67,11 +67,11 @@ async function inNode(
   const node = await place.node(mark);
   if (node.absent !== true) return body(node);
   const text = `${mark.name}: ${node.why}`;
-  if (isOfFiles && node.keepsFiles) throw new Error(`${text}, and its file is not what it was`);
+  if (isOfFiles && node.keepsFiles) throw new Error(`${text}, so its file could not be restored`);
   return text;
 }
 
 function engineOf({ engine }: UndoPlace, act: UndoAct): EngineUndo {
   if (engine !== null) return engine;
-  throw new Error(`${act.do}: only the engine that ran could, and it is gone`);
+  throw new Error(`${act.do}: only the original engine process could undo this, and it has exited`);
 }

@@ -36,7 +36,7 @@ export class FoundNodes implements UndoPlace {
   }
 }
 
-const gone: AbsentNode = { absent: true, why: 'is gone', keepsFiles: false };
+const gone: AbsentNode = { absent: true, why: 'no longer exists', keepsFiles: false };
 
 /** Its first process; of a container that was started again meanwhile, the one that it has now. */
 async function initOf({ init, container }: NodeMark): Promise<ProcessMark | AbsentNode> {
@@ -46,7 +46,7 @@ async function initOf({ init, container }: NodeMark): Promise<ProcessMark | Abse
   const info = await orGone(docker.getContainer(container.id).inspect());
   if (info === null) return gone;
   const seen = info.State.Running ? readProcess(info.State.Pid) : undefined;
-  return seen ?? { absent: true, why: 'its container does not run', keepsFiles: true };
+  return seen ?? { absent: true, why: 'the container is not running', keepsFiles: true };
 }
 
 class FoundNode implements UndoNode {

@@ -60,7 +60,7 @@ export async function runInNode(
   }
   if (left === '') return told(result);
   const why = result.code === rc ? shownOutput(result) : failureOf(result);
-  throw new Error(`${look.of} is not what it was: ${left}${why === '' ? '' : ` (${why})`}`);
+  throw new Error(`${look.of} was not restored: ${left}${why === '' ? '' : ` (${why})`}`);
 }
 
 /** '+ line, - line': what a look says now and did not say then, and the other way round. */
@@ -152,7 +152,7 @@ function removeEmpty(directory: string): void {
 
 /** '812 bytes (sha256 1f2e3d4c)' */
 export function digestText(data: Buffer | null): string {
-  if (data === null) return 'not there';
+  if (data === null) return 'absent';
   const digest = createHash('sha256').update(data).digest('hex').slice(0, 8);
   return `${data.length} bytes (sha256 ${digest})`;
 }
@@ -167,7 +167,8 @@ export async function giveSizeAgain(
   if (act.in === 'node') {
     await mustRun(node, ['mount', '-o', `remount,size=${bytes}`, at]);
     seen = nodePath(node, at);
-  } else if (engine === null) throw new Error(`${path}: its file system was the engine's`);
+  } else if (engine === null)
+    throw new Error(`${path}: only the original engine process could resize this file system`);
   else engine.resize(at, bytes);
   const { bfree, bsize } = statfsSync(seen);
   return `${node.name}: ${path}: ${bfree * bsize} bytes free`;

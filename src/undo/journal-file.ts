@@ -50,7 +50,7 @@ function lockJournal(fd: number, path: string): void {
   if (lock === 'ours') return;
   closeSync(fd);
   if (lock !== 'taken') throw new Error(`flock ${path}: ${lock}`);
-  throw new JournalBusy(`${path}: somebody else has it`);
+  throw new JournalBusy(`${path} is locked by another process`);
 }
 
 function writerOf(fd: number): JournalFile {

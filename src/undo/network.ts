@@ -33,7 +33,7 @@ export async function raiseInterface(
   node: UndoNode,
 ): Promise<string> {
   const name = `${node.name}:${act.interface}`;
-  if (!act.wasUp) return `${name} was down before`;
+  if (!act.wasUp) return `${name} was already down before the fault`;
   const exists = withSocket(node, (socket) => {
     const links = socket.dump(dumpLinks(), decodeLink);
     // a node that was off meanwhile has been given everything anew
@@ -75,7 +75,7 @@ export function removeQdisc(act: UndoActOf<'remove-qdisc'>, node: UndoNode): str
     if (act.queueLength !== undefined)
       socket.request([setQueueLength(device, act.queueLength, act.interface)]);
   });
-  return `${node.name}:${act.interface}: no qdisc of ours`;
+  return `${node.name}:${act.interface}: fault qdisc removed`;
 }
 
 function request(

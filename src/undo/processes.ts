@@ -28,7 +28,7 @@ export function processName({ command, pid }: Pick<ProcessMark, 'command' | 'pid
 export function letGoOn({ processes, group }: UndoActOf<'go-on'>): string {
   if (group === null) for (const one of processes) sendSignal(one, 'SIGCONT');
   else dissolve(group);
-  return `${processes.map(processName).join(', ')} go on`;
+  return `${processes.map(processName).join(', ')} resumed`;
 }
 
 function dissolve({ directory, homes }: FrozenGroup): void {
@@ -60,12 +60,12 @@ export async function untrace({ processes }: UndoActOf<'untrace'>): Promise<stri
   for (let waitedMs = 0; ; waitedMs += LOOK_EVERY_MS) {
     const tracers = [...new Set(processes.filter(isAlive).map(tracerOf))].filter(isOurTracer);
     if (tracers.length === 0) break;
-    if (waitedMs >= LET_GO_WITHIN_MS) throw new Error('strace does not let go');
+    if (waitedMs >= LET_GO_WITHIN_MS) throw new Error('strace did not detach');
     // it detaches from what it traces
     if (waitedMs === 0) for (const pid of tracers) endTracer(pid);
     await wait(LOOK_EVERY_MS);
   }
-  return `${processes.map(processName).join(', ')}: traced by nobody`;
+  return `${processes.map(processName).join(', ')}: strace detached`;
 }
 
 function endTracer(pid: number): void {
@@ -84,9 +84,9 @@ export function tracerOf({ pid }: Pick<ProcessMark, 'pid'>): number {
 }
 
 export function giveLimitAgain({ node, process: one, limit }: UndoActOf<'address-space'>): string {
-  if (!isAlive(one)) return `${node}: ${processName(one)} has ended`;
+  if (!isAlive(one)) return `${node}: ${processName(one)} has exited`;
   setSoftLimit(one, limit);
-  return `${node}: ${processName(one)}: address space ${softLimit(one)}`;
+  return `${node}: ${processName(one)}: address space limit ${softLimit(one)}`;
 }
 
 /**

@@ -62,7 +62,7 @@ export async function startPrograms(
     }
     const found = await runAgain(program, node, engine, running);
     running.push(found.pid);
-    shown.add(`${processName(found)} runs again`);
+    shown.add(`${processName(found)} restarted`);
   }
   return `${node.name}: ${[...shown].join(', ')}`;
 }
@@ -160,7 +160,7 @@ async function runAgain(
     await wait(LOOK_EVERY_MS);
   }
   if (program.unknown !== undefined) throw new Error(`${node.name}: ${cannotRestartText(program)}`);
-  throw new Error(`${node.name}: ${program.argv.join(' ')} does not start again`);
+  throw new Error(`${node.name}: ${program.argv.join(' ')} failed to restart`);
 }
 
 export function isProgramRunning(program: ProgramMark, node: UndoNode): boolean {

@@ -41,7 +41,8 @@ export async function removeRecords(act: Records, place: UndoPlace): Promise<str
     const all = [...found.values()];
     const isGone = all.includes('none') && !all.includes('held');
     if (isGone) return `${[...found.keys()].join(', ')}: records of ${act.ledger} removed`;
-    if (performance.now() > untilMs) throw new Error(`records of ${act.ledger}: ${textOf(found)}`);
+    if (performance.now() > untilMs)
+      throw new Error(`could not remove the records of ${act.ledger}: ${textOf(found)}`);
     await sleep(AGAIN_EVERY_MS);
   }
 }
@@ -64,7 +65,7 @@ async function removeIn(
   let problem = 'it has no address';
   for (const address of addresses) {
     let socket: Socket | undefined;
-    const giveUp = setTimeout(() => socket?.destroy(new Error('no answer')), ANSWERS_WITHIN_MS);
+    const giveUp = setTimeout(() => socket?.destroy(new Error('no response')), ANSWERS_WITHIN_MS);
     try {
       socket = connectFrom(node, { target: socketAddress(address), port });
       await connected(socket);

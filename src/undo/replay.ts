@@ -84,7 +84,7 @@ class Replay {
   async undo(step: StepLeft): Promise<void> {
     const budgetMs = Math.min(this.#stepBudgetMs, this.#untilMs - performance.now());
     try {
-      if (budgetMs <= 0) throw new Error('there was no time left for it');
+      if (budgetMs <= 0) throw new Error('skipped because the cleanup ran out of time');
       this.#write(step, 'undoing');
       const said = await withinBudget(() => this.#execute(step.undo), budgetMs);
       if (said !== '') this.undone.push(said);
@@ -110,7 +110,9 @@ class Replay {
   #failed(step: StepLeft, message: string): void {
     const { undo, isInForce, about } = step;
     if (!isInForce && undo.do === 'run' && undo.look === undefined) {
-      this.undone.push(`${about}: the engine died at it, and now: ${message}`);
+      this.undone.push(
+        `${about}: the engine died during this step, and the undo command reported: ${message}`,
+      );
       this.#write(step, 'undone', message);
       return;
     }

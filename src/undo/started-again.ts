@@ -73,7 +73,7 @@ export class StartedAgain {
     for (const again of this.#all.values()) {
       const { node, name } = again;
       if ((await this.#isGone(again)) !== true) continue;
-      gone.push(`${node.name}: ${name} was started again, and does not run any more`);
+      gone.push(`${node.name}: ${name} was restarted but is no longer running`);
     }
     this.#all.clear();
     return gone;

@@ -14,7 +14,7 @@ export async function withinBudget<T>(
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
-      reject(new NotInTime(`not undone within ${String(budgetMs / 1000)} s`));
+      reject(new NotInTime(`the undo timed out after ${String(budgetMs / 1000)} s`));
     }, budgetMs);
   });
   try {

@@ -91,7 +91,7 @@ async function perform(
     const done = await lab.node(node).exec(argv, { timeoutMs, signal });
     const output = (done.stdout + done.stderr).slice(-OUTPUT_CHARACTERS);
     if (done.code !== null) return { rc: done.code, output };
-    return { rc: null, output, problem: `ended by ${done.signal ?? 'a signal'}` };
+    return { rc: null, output, problem: `killed by ${done.signal ?? 'a signal'}` };
   } catch (error) {
     const problem = messageOf(error);
     return { rc: null, output: '', problem };

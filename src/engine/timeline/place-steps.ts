@@ -106,7 +106,7 @@ class Placer {
         return { type: 'waiting', untilNs: Infinity };
       }
       if (from >= stop.atNs && stop.isSure) {
-        const reason = `guard '${stop.guard}' has stopped the timeline`;
+        const reason = `guard '${stop.guard}' stopped the timeline`;
         return { ...this.#skip(reason), guard: stop.guard };
       }
     }

@@ -20,8 +20,8 @@ const NO_LIMIT_BIT_PER_SEC = 100e9;
 export async function attachToLab(topology: Topology, context: LabContext): Promise<StartedLab> {
   const { attached } = topology;
   if (attached === undefined) {
-    throw new ChaosError('usage', 'the driver attach takes a lab that runs already', {
-      hint: 'in the scenario: lab: {attach: NAME}',
+    throw new ChaosError('usage', 'the attach driver needs an existing lab', {
+      hint: 'name the lab in the scenario: lab: {attach: NAME}',
     });
   }
   const address = `unix://${attached.socket}`;
@@ -42,7 +42,7 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
     node(name: string): StartedNode {
       const node = nodes.get(name);
       if (node === undefined)
-        throw new ChaosError('lab-failed', `node '${name}' is no container of the lab`);
+        throw new ChaosError('lab-failed', `node '${name}' is not a container in the lab`);
       return node;
     },
     stop(): Promise<void> {
@@ -66,7 +66,7 @@ async function journalTrees(
     interfaces.map((name) => linkOf(socket, name, node.name)),
   );
   for (const { name, queueLength } of ends) {
-    await context.journal?.(`${node.name}:${name}: remove the queue of faults`, {
+    await context.journal?.(`${node.name}:${name}: remove the fault qdisc`, {
       do: 'remove-qdisc',
       node: markOf(node),
       interface: name,

@@ -49,7 +49,7 @@ export class AttachedService implements NodeService {
   }
 
   startAgain(): UndoAct {
-    const shown = `${this.#node.name}: ${this.name} runs`;
+    const shown = `${this.#node.name}: ${this.name} is running`;
     const node = markOf(this.#node);
     return { do: 'run', node, argv: this.#again, rc: 0, shown, starts: this.name };
   }
@@ -59,7 +59,7 @@ export class AttachedService implements NodeService {
     const running = pid === null ? undefined : readProcess(pid);
     if (running !== undefined) this.#program = saveProgram(running, this.#node.initPid);
     const program = this.#program;
-    if (program === undefined) throw new Error(`${this.#node.name}: ${this.name} does not run`);
+    if (program === undefined) throw new Error(`${this.#node.name}: ${this.name} is not running`);
     const start =
       program.unknown === undefined
         ? startCommand(program)
@@ -69,6 +69,6 @@ export class AttachedService implements NodeService {
 
   async start(): Promise<void> {
     const { code, stderr } = await this.#node.exec(this.#again);
-    if (code !== 0) throw new Error(`${this.#node.name}: ${this.name} does not start: ${stderr}`);
+    if (code !== 0) throw new Error(`${this.#node.name}: ${this.name} failed to start: ${stderr}`);
   }
 }

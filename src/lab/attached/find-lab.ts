@@ -58,9 +58,13 @@ export function labAmong(
   const down = found.filter(({ state }) => state !== 'running');
   if (down.length === 0) return found;
   const list = down.map(({ name, state }) => `${name} (${state})`).join(', ');
-  throw new ChaosError('cannot-run-here', `not all of lab '${lab}' runs: ${list}`, {
-    hint: down.map(({ name, state }) => remedy(name, state)).join('\n  or: '),
-  });
+  throw new ChaosError(
+    'cannot-run-here',
+    `some containers of lab '${lab}' are not running: ${list}`,
+    {
+      hint: down.map(({ name, state }) => remedy(name, state)).join('\n  or: '),
+    },
+  );
 }
 
 /** Of a run, or of `chaos lab up`: containerlab knows it as 'chaos-<lab>-<run>' (start-lab.ts). */
@@ -71,9 +75,9 @@ function isOurs({ Labels }: Listed, lab: string): boolean {
 
 /** Its links end in the wire room of whoever has raised it, where another run has no part. */
 export function labOfOurs(lab: string, file = 'LAB.clab.yml'): ChaosError {
-  const what = `lab '${lab}' was raised by chaos itself: only a lab that containerlab has deployed can be attached to`;
+  const what = `cannot attach to lab '${lab}': it was started by chaos, and only labs deployed with containerlab are supported`;
   return new ChaosError('cannot-run-here', what, {
-    hint: `lab: ${file}, which raises it for the run\n  or: containerlab deploy --topo ${file}`,
+    hint: `write lab: ${file} in the scenario to start the lab for the run\n  or: containerlab deploy --topo ${file}`,
   });
 }
 
@@ -86,11 +90,11 @@ function remedy(container: string, state: string): string {
 
 function noSuchLab(lab: string, labs: readonly string[]): ChaosError {
   const others =
-    labs.length === 0 ? 'no lab of containerlab runs here' : `here run: ${labs.join(', ')}`;
-  return new ChaosError('cannot-run-here', `there is no lab '${lab}'; ${others}`, {
+    labs.length === 0 ? 'no containerlab lab is running' : `running labs: ${labs.join(', ')}`;
+  return new ChaosError('cannot-run-here', `lab '${lab}' was not found; ${others}`, {
     hint:
       labs.length === 0
         ? 'containerlab deploy --topo LAB.clab.yml'
-        : 'lab: {attach: NAME} takes the name of the lab, without clab- and node: containerlab inspect --all',
+        : "in lab: {attach: NAME}, use the lab name without the 'clab-' prefix and the node name. To list labs: containerlab inspect --all",
   });
 }

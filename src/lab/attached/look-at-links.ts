@@ -40,13 +40,13 @@ function limitsOf(link: TopologyLink, nodes: ReadonlyMap<string, NodeNetwork>): 
     const node = nodes.get(end.node);
     if (node === undefined) return [];
     if (node.looked.isTaken) {
-      const why = `${end.node} has a table '${NODE_RULES.table}' of nftables: another run is attached to it`;
+      const why = `another run is attached to ${end.node} (it has the nftables table '${NODE_RULES.table}')`;
       return [{ end: endpointName(end), bars: 'all', why }];
     }
     const root = node.rootQdisc(end.interface);
     if (root === undefined) return [];
     const handle = (root.place.handle >>> 16).toString(16);
-    const theirs = `${endpointName(end)} has a root qdisc of its own (${root.kind} ${handle}:), which is kept`;
+    const theirs = `${endpointName(end)} already has a root qdisc (${root.kind} ${handle}:), which chaos does not replace`;
     return [{ end: endpointName(end), bars: 'queue', why: theirs }];
   });
 }
@@ -60,10 +60,10 @@ function whyNoPair(
     [a, nodeA],
     [b, nodeB],
   ] as const) {
-    if (node === undefined) return `${end.node} is no container of the lab`;
+    if (node === undefined) return `${end.node} is not a container in the lab`;
     const seen = node.link(end.interface);
-    if (seen === undefined) return `there is no interface ${endpointName(end)}`;
-    if (!seen.isVeth) return `${endpointName(end)} is no end of a veth pair`;
+    if (seen === undefined) return `interface ${endpointName(end)} does not exist`;
+    if (!seen.isVeth) return `${endpointName(end)} is not a veth interface`;
   }
   const [endA, endB] = [nodeA?.link(a.interface), nodeB?.link(b.interface)];
   const isPair =
@@ -73,7 +73,9 @@ function whyNoPair(
     endB?.peerIndex === endA?.index &&
     nodeA.leadsTo(a.interface, nodeB) &&
     nodeB.leadsTo(b.interface, nodeA);
-  return isPair ? undefined : `${endpointName(a)} and ${endpointName(b)} are not joined`;
+  return isPair
+    ? undefined
+    : `${endpointName(a)} and ${endpointName(b)} are not connected to each other`;
 }
 
 /** The network namespace of a container. */

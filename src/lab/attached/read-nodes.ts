@@ -30,8 +30,10 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     const names = missing.map(({ name }) => name).join(', ');
     throw new ChaosError(
       'cannot-run-here',
-      `${topology.file} has nodes that do not run in lab '${lab}': ${names}`,
-      { hint: `the file has changed since: containerlab deploy --reconfigure -t ${topology.file}` },
+      `${topology.file} has nodes that are not running in lab '${lab}': ${names}`,
+      {
+        hint: `if the file changed after the lab was deployed, run: containerlab deploy --reconfigure -t ${topology.file}`,
+      },
     );
   }
   const pids = new Map<string, number>();

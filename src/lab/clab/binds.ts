@@ -38,20 +38,20 @@ export function readBinds(
     if (machine !== undefined) {
       leaveOut(
         from,
-        `'${bind.source}' belongs to the machine; a node has the kernel's own or none`,
+        `'${bind.source}' is a system path of the host and is not bound; the node gets the kernel's version, if any`,
       );
       continue;
     }
     if (context.exists?.(bind.source) === false && isGenerated(bind.source, context)) {
-      const message = `containerlab writes '${basename(bind.source)}' when it deploys a lab; here there is none`;
-      leaveOut(from, `${message}, and the node has no '${bind.target}'`);
+      const message = `containerlab generates '${basename(bind.source)}' when it deploys a lab, but chaos does not`;
+      leaveOut(from, `${message}, so the node has no '${bind.target}'`);
       continue;
     }
     if (context.exists?.(bind.source) === false) {
       const message = `'${bind.source}' does not exist`;
       file.complain(from.path, {
         message,
-        expected: 'a file or directory; relative to the lab file',
+        expected: 'a file or directory, relative to the lab file',
       });
       continue;
     }
@@ -73,18 +73,18 @@ function readBind(file: LabFile, from: Written, context: BindContext): TopologyB
   const refuse = (message: string): undefined => {
     file.complain(from.path, {
       message,
-      expected: 'source:target[:ro], the target an absolute path',
+      expected: 'source:target[:ro], where target is an absolute path',
     });
     return undefined;
   };
   if (target === undefined || source === '' || rest.length > 0) {
-    return refuse(`'${from.text}' is not a bind`);
+    return refuse(`'${from.text}' is not a valid bind`);
   }
   if (!target.startsWith('/')) return refuse(`the target '${target}' is not an absolute path`);
   const normal = posix.normalize(target).replace(/(?<=.)\/$/, '');
-  if (normal === '/') return refuse("a bind can't replace the whole file system");
+  if (normal === '/') return refuse('a bind cannot replace the root directory');
   const absolute = pathOnMachine(source, context);
-  if (absolute === undefined) return refuse("'~' has no meaning here: HOME is not set");
+  if (absolute === undefined) return refuse("cannot expand '~': HOME is not set");
   return {
     source: absolute,
     target: normal,

@@ -41,7 +41,11 @@ export function readEnvFile(written: string): EnvFile {
     STATEMENT.lastIndex = at;
     const statement = STATEMENT.exec(text);
     if (statement?.[1] === undefined) {
-      return refuse(at, 'this line sets no variable', 'NAME=value; # begins a comment');
+      return refuse(
+        at,
+        'this line is not a variable assignment',
+        'NAME=value, or a comment that starts with #',
+      );
     }
     at += statement[0].length;
     const quote = text[at];

@@ -37,14 +37,14 @@ export function readExec(
       const words = splitCommand(expand(line.text));
       const operator = words.find((word) => OF_A_SHELL.includes(word));
       if (operator !== undefined) {
-        const message = `exec gives '${operator}' to '${words[0] ?? ''}' as a word; write: sh -c '…'`;
+        const message = `exec lines run without a shell, so '${operator}' is passed to '${words[0] ?? ''}' as an argument; to use a shell, write sh -c '…'`;
         // not 'exec': under that key stands what failed
         leaveOut('no shell', line, message);
       }
       return words.length === 0 ? [] : [words];
     } catch (error) {
       if (!(error instanceof OpenQuote)) throw error;
-      const hint = 'there is no shell; for one, write: sh -c "…"';
+      const hint = 'exec lines run without a shell; to use one, write sh -c "…"';
       file.complainInside(line.path, error.index, { message: error.message, hint });
       return [];
     }
@@ -92,7 +92,7 @@ function sayWhatStagesLose(file: LabFile, node: InheritedNode, leaveOut: LeaveOu
   const [wait] = ['healthy', 'exit'].flatMap((stage) => entries(file, node, stage, 'wait-for'));
   if (wait !== undefined) {
     const message =
-      'a node that runs waits for nobody; wait in the stage create, create-links or configure';
+      'wait-for is ignored in the healthy and exit stages; move it to create, create-links or configure';
     leaveOut('stages', { text: '', path: wait }, message);
   }
   const all = STAGES.flatMap((stage) =>
@@ -101,17 +101,21 @@ function sayWhatStagesLose(file: LabFile, node: InheritedNode, leaveOut: LeaveOu
   for (const { stage, path } of all) {
     if (file.textAt([...path, 'target']) === 'host') {
       const message =
-        'a command on the host: it would reach out of the lab; run it before, by hand';
+        'commands with target: host are skipped because they would run outside the lab; run this one manually first';
       leaveOut('stages', { text: '', path }, message);
     } else if (isBeforeLinks(stage, file.textAt([...path, 'phase']))) {
       const message =
-        'runs when the node has its links: all of a lab are made before any command; elsewhere it has none yet';
+        'this command runs after the links are created, because chaos creates all links first; containerlab would run it before that';
       leaveOut('stages', { text: '', path }, message);
     } else if (
       stage === 'exit' ||
       (stage === 'create' && file.textAt([...path, 'phase']) !== 'on-exit')
     ) {
-      leaveOut('stages', { text: '', path }, 'there is no container at that moment to run it in');
+      leaveOut(
+        'stages',
+        { text: '', path },
+        'this command is skipped because the container does not exist at that stage',
+      );
     }
   }
 }

@@ -15,23 +15,23 @@ export function whyNoInterface(name: string): Complaint | undefined {
   const bytes = Buffer.byteLength(name);
   const isAscii = /^[ -~]*$/u.test(name);
   if (/[\p{Cc}\u2028\u2029]/u.test(name)) {
-    return { message: 'a control character is no part of the name of an interface' };
+    return { message: 'an interface name cannot contain control characters' };
   }
   if (name.includes('%')) {
-    const message = `'${name}' can't be the name of an interface: the kernel puts a number for %d`;
+    const message = `'${name}' is not a valid interface name: the kernel replaces %d with a number`;
     return { message, expected: "a name without '%'" };
   }
   // a byte of it is a blank to the kernel
   if (name.includes(':') || name === '.' || name === '..' || hasBlankByte(name)) {
-    const message = `'${name}' can't be the name of an interface`;
-    return { message, expected: "no blank and no ':'" };
+    const message = `'${name}' is not a valid interface name`;
+    return { message, expected: "a name without spaces or ':'" };
   }
   if (!isAscii && bytes > LONGEST) {
-    const message = `the interface name '${name}' has ${String(bytes)} bytes`;
+    const message = `the interface name '${name}' is too long: ${String(bytes)} bytes`;
     return { message, expected: `at most ${String(LONGEST)} (IFNAMSIZ)` };
   }
   if (bytes > LONGEST_ALTERNATIVE) {
-    const message = `the interface name '${name}' has ${String(bytes)} characters`;
+    const message = `the interface name '${name}' is too long: ${String(bytes)} characters`;
     return { message, expected: `at most ${String(LONGEST_ALTERNATIVE)} (ALTIFNAMSIZ)` };
   }
   return undefined;

@@ -5,26 +5,30 @@ import { nodeKeys, TABLE_DRIVERS, type KeyUse } from './node-keys.ts';
 export function keyDocs(): string {
   const rows = Object.entries(nodeKeys).map(([key, use]) => {
     const [netns = '', containers = ''] = TABLE_DRIVERS.map((driver) => textOf(use[driver]));
-    return `| \`${key}\` | ${netns} | ${containers === netns ? 'the same' : containers} |`;
+    return `| \`${key}\` | ${netns} | ${containers === netns ? 'same as netns' : containers} |`;
   });
   return [
-    '# Keys of a node in a lab file, by driver',
+    '# Lab file keys by driver',
     '',
-    "A lab file is containerlab's own (0.79): every key that it takes is taken. What each becomes under `--driver netns` and",
-    '`--driver containerlab` is below. What is **not honoured** is said by node and key when a lab has it: by `chaos validate`,',
-    'and in the events of every run. (This page is made from `src/lab/clab/node-keys.ts` and `link-uses.ts`; what it says is looked',
-    'at in running nodes by `test/lab/containerlab/keys.test.ts` and `links.test.ts`.)',
+    'A lab file is a containerlab topology. chaos accepts every key that containerlab 0.79 accepts. The table shows how each node',
+    'key behaves with `--driver netns` and `--driver containerlab`. If your lab uses a key that is marked **ignored**,',
+    '`chaos validate` prints a note with the node and the key, and every run records the note in its event log.',
+    '',
+    'This page is generated from `src/lab/clab/node-keys.ts` and `link-uses.ts`. The tests in `test/lab/containerlab/keys.test.ts`',
+    'and `links.test.ts` verify it on running nodes.',
+    '',
+    '## Node keys',
     '',
     '| key | netns | containerlab |',
     '| --- | --- | --- |',
     ...rows,
     '',
-    '## Links, by type',
+    '## Link types',
     '',
-    'The same under both drivers. A node of kind `bridge` is a switch (a Linux bridge); for `ovs-bridge` one stands in, and it is',
-    'said; a node of kind `host` is refused.',
+    'Links behave the same with both drivers. A node of kind `bridge` is a switch (a Linux bridge). A node of kind `ovs-bridge` also',
+    'gets a Linux bridge, and chaos prints a note. Nodes of kind `host` are not supported.',
     '',
-    '| type | what stands |',
+    '| type | behavior |',
     '| --- | --- |',
     ...Object.entries(linkUses).map(([type, use]) => `| \`${type}\` | ${use} |`),
     '',
@@ -33,7 +37,7 @@ export function keyDocs(): string {
 
 function textOf(use: KeyUse): string {
   if ('does' in use) return use.does;
-  const unless = use.unless === undefined ? '' : ` (\`${use.unless}\` loses nothing)`;
-  const but = use.but === undefined ? '' : `; but ${use.but}`;
-  return `**not honoured**: ${use.lost}${unless}${but}`;
+  const unless = use.unless === undefined ? '' : ` (\`${use.unless}\` works as expected)`;
+  const but = use.but === undefined ? '' : `. Exception: ${use.but}`;
+  return `**ignored**: ${use.lost}${unless}${but}`;
 }

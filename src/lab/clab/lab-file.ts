@@ -69,16 +69,16 @@ export class LabFile {
       });
       const dropped = substituted.dropped.map(({ offset, text }) => ({
         position: place(offset),
-        message: `containerlab reads '${text}' as its variable alone and drops the rest`,
-        hint: 'write $$ for the dollar sign of a shell',
+        message: `containerlab uses only the variable name in '${text}' and drops the rest`,
+        hint: 'write $$ to pass a dollar sign to a shell',
       }));
       const inText = substituted.unset.length === 0 ? [] : textsOutsideCommands(document.root);
       const unset = substituted.unset
         .filter(({ offset }) => inText.some(({ start, end }) => start <= offset && offset < end))
         .map(({ offset, name }) => ({
           position: placeInYaml(offset),
-          message: `the variable ${name} is not set, and stays '$${name}'`,
-          hint: `${name}=... before the command sets it, or the lab's env in a scenario; $$ is a dollar sign`,
+          message: `the variable ${name} is not set, so '$${name}' is left unchanged`,
+          hint: `set ${name} in the environment or under lab.env in the scenario, or write $$ for a literal dollar sign`,
         }));
       const remarks = [...dropped, ...unset];
       const placeOf = (position: SourcePosition): SourcePosition =>
@@ -179,7 +179,7 @@ export class LabFile {
         a.line - b.line ||
         a.column - b.column,
     );
-    const what = problems.length === 1 ? 'a mistake' : `${String(problems.length)} mistakes`;
+    const what = problems.length === 1 ? '1 problem' : `${String(problems.length)} problems`;
     throw new ChaosError('invalid', `the lab file ${this.file} has ${what}`, { problems });
   }
 }

@@ -38,7 +38,7 @@ export class EndReader {
     const colon = text.indexOf(':');
     if (colon <= 0 || colon === text.length - 1) {
       this.#file.complain(path, {
-        message: `'${text}' is not an endpoint`,
+        message: `'${text}' is not a valid endpoint`,
         expected: "'node:interface'",
       });
       return undefined;
@@ -50,7 +50,7 @@ export class EndReader {
   extended(path: YamlPath): TopologyEndpoint | undefined {
     if (!isMap(this.#file.valueAt(path))) {
       this.#file.complain(path, {
-        message: 'an endpoint of a typed link is a map',
+        message: "in a link with 'type', each endpoint must be a map",
         expected: '{node: a, interface: eth1}',
       });
       return undefined;
@@ -85,7 +85,7 @@ export class EndReader {
       // a lab without nodes has one mistake, and not one for each end
       if (this.#names.size === 0) return undefined;
       const near = nearName(node, this.#nodes.names);
-      const message = `a link ends at '${node}', and there is no such node`;
+      const message = `the link refers to the unknown node '${node}'`;
       this.#file.complain(nodePath, { message, ...(near !== undefined && { near }) });
       return undefined;
     }
@@ -98,7 +98,7 @@ export class EndReader {
     const first = this.#used.get(id);
     if (first !== undefined) {
       this.#file.complain(interfacePath, {
-        message: `'${id}' is an end of two links; first in line ${String(first)}`,
+        message: `endpoint '${id}' is used by two links (first on line ${String(first)})`,
       });
       return undefined;
     }
@@ -110,10 +110,10 @@ export class EndReader {
     const wrong = whyNoInterface(name);
     if (wrong !== undefined) return wrong;
     if (['lo', 'br0', 'all', 'default'].includes(name)) {
-      return { message: `'${name}' is taken: the node has an interface or a setting of that name` };
+      return { message: `the interface name '${name}' is reserved` };
     }
     if (name === 'eth0' && !this.#nodes.withoutManagement.has(node)) {
-      const hint = `rename it, or give '${node}' network-mode: none`;
+      const hint = `rename the interface, or set network-mode: none on '${node}'`;
       return { message: "'eth0' is the management interface in containerlab", hint };
     }
     return undefined;
@@ -126,7 +126,7 @@ export class EndReader {
     if (isUnicast && text !== '00:00:00:00:00:00') return text;
     this.#file.complain(path, {
       message: `'${text}' is not a unicast MAC address`,
-      expected: 'such as aa:c1:ab:00:00:01',
+      expected: 'an address such as aa:c1:ab:00:00:01',
     });
     return undefined;
   }

@@ -1,20 +1,20 @@
 import type { LinkType } from './shape.ts';
 
 const ALONE =
-  'the interface is there (a dummy device, up), nobody answers; said by node, with what to do: add a node';
+  'the node gets a dummy interface that is up and has no peer. chaos prints a note that suggests adding a node';
 
 /** What becomes of each type of link. Sentences for docs/reference/lab-keys.md. */
 export const linkUses: Readonly<Record<LinkType, string>> = {
   brief:
-    'a wire through the wire room; with `host:`, `macvlan:` or `mgmt-net:` at one end as below',
-  veth: 'a wire through the wire room',
-  'veth-stitch': 'a wire through the wire room',
-  dummy: 'a dummy device, up',
+    'a link that you can inject faults into; if one endpoint is `host:`, `macvlan:` or `mgmt-net:`, see that type below',
+  veth: 'a link that you can inject faults into',
+  'veth-stitch': 'a link that you can inject faults into',
+  dummy: 'a dummy interface that is up',
   macvlan:
-    'mode bridge: the nodes with one parent reach each other over a switch (`macvlan-<parent>`), by wires that faults can name; nobody outside answers, and that is said. Other modes, or alone there: ' +
+    'in bridge mode, nodes with the same parent interface are connected through a switch (`macvlan-<parent>`), and you can inject faults into its links. Hosts outside the lab are unreachable, and chaos prints a note. In other modes, or with only one node, ' +
     ALONE,
   'mgmt-net':
-    'the nodes at it reach each other over a switch (`mgmt-lan`), by wires that faults can name; nobody outside answers, and that is said. Alone there: ' +
+    'the nodes are connected through a switch (`mgmt-lan`), and you can inject faults into its links. Hosts outside the lab are unreachable, and chaos prints a note. With only one node, ' +
     ALONE,
   host: ALONE,
   vxlan: ALONE,

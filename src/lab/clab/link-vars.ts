@@ -19,7 +19,10 @@ const DEFAULT_LIMIT = 1000;
 const schemas = {
   name: z
     .string()
-    .regex(/^[A-Za-z][\w.-]*$/, "a name: letters, digits and . _ -, without ':' and '~'"),
+    .regex(
+      /^[A-Za-z][\w.-]*$/,
+      "a link name must start with a letter and contain only letters, digits, '.', '_' and '-'",
+    ),
   rate: bitRate({ min: 1000, max: 100e9 }),
   limit: count({ min: 1, max: 10_000_000 }),
   mtu: count({ min: 68, max: 65_535 }),

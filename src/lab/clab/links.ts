@@ -111,17 +111,12 @@ class LinkReader {
     const value = this.#file.valueAt(at);
     if (!Array.isArray(value) || value.length !== 2) {
       const count = Array.isArray(value) ? value.length : undefined;
-      const found =
-        count === undefined
-          ? 'is no list of endpoints'
-          : count === 1
-            ? 'is one'
-            : `are ${String(count)}`;
+      const found = count === undefined ? 'has no endpoint list' : `has ${String(count)}`;
       const expected = brief
         ? "endpoints: ['a:eth1', 'b:eth1']"
-        : 'two of {node: a, interface: eth1}';
+        : 'two entries such as {node: a, interface: eth1}';
       this.#file.complain(Array.isArray(value) ? at : path, {
-        message: `a link has two ends; here ${found}`,
+        message: `a link needs two endpoints, but this link ${found}`,
         expected,
       });
       return undefined;
@@ -142,7 +137,10 @@ class LinkReader {
         const text = (this.#file.textAt([...path, family, index]) ?? '').trim();
         if (index < 2 && (text === '' || isPrefix(text, family))) return;
         this.#file.complain([...path, family, index], {
-          message: index < 2 ? `'${text}' is no address of an end` : 'a link has two ends',
+          message:
+            index < 2
+              ? `'${text}' is not a valid endpoint address`
+              : 'too many addresses: a link has only two endpoints',
           expected: family === 'ipv4' ? '10.0.0.1/31' : '2001:db8::1/64',
         });
       });
@@ -155,8 +153,8 @@ class LinkReader {
     if (typeof mtu !== 'number') return undefined;
     if (Number.isInteger(mtu) && mtu >= 68 && mtu <= 65535) return mtu;
     this.#file.complain([...path, 'mtu'], {
-      message: 'this is not an MTU',
-      expected: 'bytes, 68 to 65535',
+      message: 'invalid MTU',
+      expected: 'a number of bytes from 68 to 65535',
     });
     return undefined;
   }

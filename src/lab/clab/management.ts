@@ -19,7 +19,7 @@ export function readManagement(
   const first = numberOf(base);
   const length = Number(prefix);
   if (first === undefined || !Number.isInteger(length) || length < 1 || length > 30) {
-    const message = `'${subnet}' is no IPv4 subnet`;
+    const message = `'${subnet}' is not a valid IPv4 subnet`;
     lab.complain(['mgmt', 'ipv4-subnet'], { message, expected: SUBNET });
     return new Map();
   }
@@ -56,10 +56,10 @@ function askedAddresses(
     if (address === '') continue;
     const owner = owners.get(address);
     if (numberOf(address) === undefined) {
-      const expected = 'an address without a prefix: 172.20.20.2';
-      lab.complain(path, { message: `'${address}' is no IPv4 address`, expected });
+      const expected = 'an address without a prefix length, such as 172.20.20.2';
+      lab.complain(path, { message: `'${address}' is not a valid IPv4 address`, expected });
     } else if (owner !== undefined) {
-      lab.complain(path, { message: `'${address}' is the address of '${owner}', too` });
+      lab.complain(path, { message: `'${address}' is already used by '${owner}'` });
     } else owners.set(address, node.name);
   }
   return new Map([...owners].map(([address, name]) => [name, address]));

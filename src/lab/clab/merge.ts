@@ -62,8 +62,8 @@ function decodeMapping(into: YamlNode | undefined, node: YamlMapping, shape: Sha
     } else if (before !== undefined) {
       throw new YamlRefusal(
         entry.keyOffset,
-        `'${name}' came in through '<<' and can't be given again in this map`,
-        'containerlab refuses it: already set in map',
+        `'${name}' was already merged in with '<<' and cannot be set again in this map`,
+        'containerlab also rejects this, with the error "already set in map"',
       );
     } else entries.set(name, { ...entry, ...decodeUse(undefined, entry, element) });
     index += 1;

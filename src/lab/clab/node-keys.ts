@@ -36,139 +36,155 @@ const each = (shape: Shape, netns: KeyUse, containerlab: KeyUse): NodeKey => ({
 });
 
 const NO_MANAGEMENT =
-  'nobody answers on the management network: it would be a path around every fault; link the nodes that are to talk';
+  'the management network is not connected, because traffic on it would bypass every fault; add links between nodes that need to communicate';
 const NO_LIMIT = {
-  lost: 'nodes of netns share the sandbox and have no limit of their own; --driver containerlab honours it',
+  lost: 'the netns driver does not support per-node resource limits; use --driver containerlab',
 };
-const VENDOR = "it is for vendors' kinds; nodes of ours are configured by binds and exec";
-const NOTHING = 'says nothing about a running lab';
-const PASSED = { does: 'as Docker does it' };
+const VENDOR = 'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
+const NOTHING = 'no effect on a running lab';
+const PASSED = { does: 'same as in Docker' };
 
 /** Every key that containerlab 0.79 takes in a node, a kind, a group and in `defaults` (types/node_definition.go). */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
-  kind: both('text', 'linux, bridge or ovs-bridge; others are refused by name'),
-  group: both('text', 'inherits from the group'),
+  kind: both('text', '`linux`, `bridge` or `ovs-bridge`; other kinds are rejected with an error'),
+  group: both('text', 'the node inherits the settings of the group'),
   image: each(
     'text',
     {
-      does: 'one that was pulled, or the image of ours that stands for it; refused by name where there is neither',
+      does: 'a pulled image, or the built-in image that replaces it; chaos reports an error if neither exists',
     },
     {
-      does: "the image of ours that stands for it, or one that was pulled (`chaos lab images build`); in the machine's Docker one that it has",
+      does: "the built-in image that replaces it, or a pulled image (`chaos lab images build`); with the host's Docker, any image that Docker has",
     },
   ),
   binds: both(
     texts,
-    'copies of the files, so that what a node writes never reaches them; no sockets, no runs of ours',
+    'the node gets copies, so it cannot change your files; sockets and chaos run directories are not copied',
   ),
   exec: both(
     texts,
-    'run in order when the daemons of the image are ready, except for daemons that [need addresses first](../../labs/README.md#exec-lines-and-daemons); one that fails makes a run inconclusive',
+    "the lines run in order once the image's daemons are ready, but before daemons that [need addresses first](lab-files.md#exec-lines-and-daemons); a failed line makes the run inconclusive",
   ),
   env: both(
     textMap,
-    'the environment of everything that the node runs; a variable that [a built-in image ignores](../../labs/README.md#when-a-built-in-image-replaces-a-public-one) makes a run inconclusive',
+    'sets the environment of all programs in the node; a variable that [a built-in image ignores](images.md#when-a-built-in-image-replaces-a-public-one) makes the run inconclusive',
   ),
-  'env-files': both(texts, 'read into `env`, which wins'),
+  'env-files': both(texts, 'merged into `env`; values in `env` take precedence'),
   labels: each(
     textMap,
     {
-      does: '`chaos.image` names the image of ours that stands in; `chaos.ignore` lists the settings that it may ignore; others are carried along',
+      does: '`chaos.image` selects the built-in image to use; `chaos.ignore` lists the settings that this image may ignore; other labels are kept',
     },
-    { does: 'the same, and labels of the container' },
+    { does: 'same as netns, and also set as container labels' },
   ),
   sysctls: each(
     textMap,
     {
-      does: 'those of the network (`net.`) are set before there are interfaces, over those of the image; others are not set, which is a notice',
+      does: "network sysctls (`net.*`) are set before interfaces are created and override the image's defaults; other sysctls are skipped with a note",
     },
-    { does: 'set before there are interfaces, over those of the image' },
+    { does: "set before interfaces are created, overriding the image's defaults" },
   ),
-  'network-mode': both('text', 'none: the node has no eth0; host and container: are refused'),
-  hostname: both('text', "the node's host name (default: its name)"),
-  user: both('text', 'whose `cmd` and `exec` lines are; daemons of ours run as they always do'),
+  'network-mode': both(
+    'text',
+    'with `none`, the node has no eth0; `host` and `container:` are not supported',
+  ),
+  hostname: both('text', 'the hostname (default: the node name)'),
+  user: both(
+    'text',
+    'the user for `cmd` and `exec` lines; it does not affect the daemons of built-in images',
+  ),
   entrypoint: both(
     'text',
-    'with `cmd` the one thing that the node runs, instead of those of the image',
+    "runs together with `cmd` as the node's only program, instead of the image's daemons",
   ),
-  cmd: both('text', 'run instead of the daemons of the image, its output in logs/<node>/cmd.log'),
-  'startup-delay': both('unsigned', 'its daemons and `exec` lines wait for so many seconds'),
+  cmd: both(
+    'text',
+    "runs instead of the image's daemons; the output goes to `logs/<node>/cmd.log`",
+  ),
+  'startup-delay': both(
+    'unsigned',
+    "delays the node's daemons and `exec` lines by this many seconds",
+  ),
   stages: both(
     nested.stages,
-    '`wait-for` in create, create-links and configure: daemons and `exec` lines wait until the other node is so far; `exec` in the container: run in the order of stages',
+    '`wait-for` in `create`, `create-links` and `configure` delays daemons and `exec` lines until the other node reaches the given stage; `exec` commands for the container run in stage order',
   ),
   healthcheck: both(
     nested.healthcheck,
-    'the node is up when its test succeeds; the lab fails when it is unhealthy as Docker counts; the first test is at once, and not an interval later',
+    "the node is up when the test succeeds, and the lab fails if the node is unhealthy by Docker's rules; the first test runs immediately instead of after one interval",
   ),
-  dns: both(nested.dns, '/etc/resolv.conf'),
-  tmpfs: both(textMap, 'file systems in memory; `size=` makes one that `disk-full` can fill'),
+  dns: both(nested.dns, 'written to /etc/resolv.conf'),
+  tmpfs: both(
+    textMap,
+    'in-memory file systems; set `size=` so that the `disk-full` fault can fill one',
+  ),
   'shm-size': both('text', 'the size of /dev/shm'),
   memory: each('text', NO_LIMIT, PASSED),
   cpu: each('number', NO_LIMIT, PASSED),
   'cpu-set': each('text', NO_LIMIT, {
-    does: 'as Docker does it; a notice where the kernel has one processor',
+    does: 'same as in Docker; chaos prints a note if the kernel has only one CPU',
   }),
-  'cap-add': each(texts, { does: 'a node has every capability of the sandbox' }, PASSED),
+  'cap-add': each(
+    texts,
+    { does: 'not needed: nodes have all capabilities of the sandbox' },
+    PASSED,
+  ),
   privileged: each(
     'flag',
     {
-      lost: 'a node of netns has every capability of the sandbox; --driver containerlab honours it',
+      lost: 'with the netns driver, nodes have all capabilities of the sandbox; use --driver containerlab',
       unless: 'true',
     },
     PASSED,
   ),
-  'security-opts': each(texts, { does: 'there is no profile to change' }, PASSED),
+  'security-opts': each(texts, { does: 'no effect: nodes have no security profile' }, PASSED),
   'cgroupns-mode': each(
     'text',
-    { does: 'a node sees no groups of control but those of the sandbox' },
+    { does: "no effect: nodes see only the sandbox's cgroups" },
     PASSED,
   ),
-  devices: each(texts, { does: 'a node sees every device of the sandbox' }, PASSED),
+  devices: each(texts, { does: 'not needed: nodes see all devices of the sandbox' }, PASSED),
   type: both('text', NOTHING),
   position: both('text', NOTHING),
   'image-pull-policy': both(
     'text',
-    'heard of an image that none of ours stands for; nothing else is ever pulled',
+    'applies only to images that no built-in image replaces; other images are never pulled',
   ),
-  'restart-policy': both('text', 'no: what dies stays dead, so that a fault is what it says'),
-  'auto-remove': both('flag', 'everything is removed with the run'),
+  'restart-policy': both(
+    'text',
+    'no effect: nothing is restarted automatically, because that would change the effect of a fault',
+  ),
+  'auto-remove': both('flag', 'no effect: everything is removed when the run ends'),
   'link-apply-mode': both('text', NOTHING),
-  runtime: both('text', 'the driver is chosen by --driver'),
-  license: both('text', 'nodes of ours need none'),
-  credentials: both(nested.credentials, 'nobody logs in'),
-  username: both('text', 'nobody logs in'),
-  password: both('text', 'nobody logs in'),
+  runtime: both('text', 'no effect: select the driver with `--driver`'),
+  license: both('text', 'no effect: Linux nodes need no license'),
+  credentials: both(nested.credentials, 'no effect: chaos does not log in to nodes'),
+  username: both('text', 'no effect: chaos does not log in to nodes'),
+  password: both('text', 'no effect: chaos does not log in to nodes'),
   aliases: lost(texts, NO_MANAGEMENT),
-  'mgmt-ipv4': both('text', 'the address of eth0, where nobody answers'),
+  'mgmt-ipv4': both('text', 'the address of eth0, which is not connected to other nodes'),
   'mgmt-ipv6': lost('text', NO_MANAGEMENT),
   ports: lost(
     texts,
-    'nothing outside can reach into a lab, or it would be a path around every fault; `chaos lab exec` reaches a port from a node',
+    'ports are not published, because traffic from outside the lab would bypass every fault; use `chaos lab exec` to reach a port from a node',
   ),
-  volumes: lost(
-    texts,
-    'a node keeps nothing from one run to the next; bind a directory, or use tmpfs',
-  ),
+  volumes: lost(texts, 'nodes keep no data between runs; bind a directory or use tmpfs'),
   'pid-mode': lost(
     'text',
-    "a node sees its own processes only; give the exec lines to the other's node",
+    'nodes cannot share a PID namespace; move the exec lines to the other node',
   ),
-  'cgroup-parent': lost(
-    'text',
-    'the groups of control of a run are its own, and end with it; leave it out',
-  ),
+  'cgroup-parent': lost('text', 'each run creates and removes its own cgroups; remove this key'),
   'startup-config': lost('text', VENDOR),
   'enforce-startup-config': lost('flag', VENDOR),
   'suppress-startup-config': lost('flag', VENDOR),
   certificate: lost(
     nested.certificate,
-    'no certificates are issued; bind those that the lab needs, and set `date` in the scenario',
+    'chaos does not issue certificates; bind the certificates that the lab needs, and set `date` in the scenario',
   ),
   config: lost(
     nested.config,
     VENDOR,
-    '`vars.chaos.packages` adds packages to the image (netns alone)',
+    '`vars.chaos.packages` adds packages to the image (netns only)',
   ),
   extras: lost(nested.extras, VENDOR),
   components: lost(nested.components, VENDOR),

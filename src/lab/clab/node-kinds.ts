@@ -6,13 +6,13 @@ export const nodeKinds: Readonly<
   bridge: 'bridge',
   'ovs-bridge': 'bridge',
   host: {
-    refused: "the host's own network is never touched by a lab; put a node of kind linux there",
+    refused: "a lab never changes the host's network; use a node of kind linux instead",
   },
   'ext-container': {
-    refused: 'a container that runs already is not part of a lab of namespaces; make it a node',
+    refused: 'a lab cannot include an existing container; define it as a node instead',
   },
   'k8s-kind': {
-    refused: 'a Kubernetes cluster needs Docker; leave it out, or put a linux node there',
+    refused: 'a Kubernetes cluster needs Docker; remove it, or use a node of kind linux instead',
   },
 };
 

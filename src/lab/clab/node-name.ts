@@ -10,14 +10,17 @@ export function checkNodeName(file: LabFile, name: string): void {
     file.complain(['topology', 'nodes', name], { message, ...(expected && { expected }) }, 'key');
   };
   if (RESERVED.includes(name.toLowerCase())) {
-    refuse(`'${name}' stands for something else in links and can't be a node`);
+    refuse(`'${name}' is reserved for link endpoints and cannot be a node name`);
   } else if (name.includes('|')) {
     refuse(`'${name}': a bridge inside another node's namespace is not supported`);
   } else if (!/^[a-zA-Z0-9][a-zA-Z0-9._-]*$/.test(name)) {
-    refuse(`'${name}' can't be the name of a node`, 'letters, digits, and . _ - after the first');
+    refuse(
+      `'${name}' is not a valid node name`,
+      "a letter or digit, followed by letters, digits, '.', '_' or '-'",
+    );
   } else if (name.length > LONGEST_NAME) {
     refuse(
-      `the name '${name}' has ${String(name.length)} characters`,
+      `the node name '${name}' is too long: ${String(name.length)} characters`,
       `at most ${String(LONGEST_NAME)}`,
     );
   }

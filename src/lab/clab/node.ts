@@ -118,13 +118,13 @@ class NodeReader {
     const asked = this.#imageAsked()?.text ?? '';
     if (this.#context.foreignImages) {
       this.#file.complain(where, {
-        message: 'containers get no packages beside their image',
-        hint: 'the driver netns gives them to its nodes; for a container make an image that has them',
+        message: 'packages cannot be added to containers',
+        hint: 'use --driver netns, or build a container image that includes the packages',
       });
     } else if (image === foreignImage) {
       this.#file.complain(where, {
-        message: `'${asked}' runs as it was pulled, and gets no packages`,
-        hint: `take one of ours for it: --image '${asked}=linux', or the label chaos.image`,
+        message: `packages cannot be added to the pulled image '${asked}'`,
+        hint: `use a built-in image instead, with --image '${asked}=linux' or the label chaos.image`,
       });
     } else {
       const names = this.#context.packageNames({ image: asked, mappedImage: image.name });
@@ -143,18 +143,21 @@ class NodeReader {
     const words = [...exec.flat(), ...(settings?.command ?? [])].join(' ');
     for (const { name, file } of idleDaemons(image, packages, binds)) {
       if (words.includes(name)) continue;
-      say('packages', `${name} is there and is not started: bind ${file}, or start it in exec`);
+      say('packages', `${name} is installed but not started: bind ${file}, or start it in exec`);
     }
     for (const missing of missingDaemons(image, packages, binds)) {
-      const cure = `config: {vars: {chaos: {packages: [${missing.package}]}}} adds it`;
-      say('binds', `${missing.target} is for ${missing.name}, which the node has not; ${cure}`);
+      const cure = `add it with config: {vars: {chaos: {packages: [${missing.package}]}}}`;
+      say(
+        'binds',
+        `${missing.target} configures ${missing.name}, which is not installed in the node; ${cure}`,
+      );
     }
   }
 
   #kind(): string | undefined {
     const written = this.#node.kind;
     if (written === undefined) {
-      const message = `node '${this.#node.name}' has no kind, and none is inherited`;
+      const message = `node '${this.#node.name}' has no kind and does not inherit one`;
       this.#file.complain(this.#path, { message, expected: 'kind: linux' }, 'key');
       return undefined;
     }
@@ -164,13 +167,13 @@ class NodeReader {
     const known = nodeKinds[kind];
     if (known !== undefined && typeof known !== 'string') {
       this.#file.complain(written.path, {
-        message: `kind '${kind}' can't be raised: ${known.refused}`,
+        message: `kind '${kind}' is not supported: ${known.refused}`,
       });
       return undefined;
     }
     if (known !== undefined) return kind;
     const message = vendorKinds.includes(kind)
-      ? `kind '${kind}' needs its vendor's image, which the netns driver can't run`
+      ? `kind '${kind}' needs a vendor image, which the netns driver cannot run`
       : `unknown kind '${kind}'`;
     const near = nearName(kind, Object.keys(nodeKinds));
     this.#file.complain(written.path, {
@@ -178,7 +181,7 @@ class NodeReader {
       expected: 'linux or bridge',
       // frr: a kind of newer labs, which containerlab 0.79 has not
       ...((vendorKinds.includes(kind) || kind === 'frr') && {
-        hint: 'a router of FRRouting may do in its place: kind: linux, image: quay.io/frrouting/frr',
+        hint: 'you may be able to use FRRouting instead: kind: linux, image: quay.io/frrouting/frr',
       }),
       ...(!vendorKinds.includes(kind) && near !== undefined && { near }),
     });
@@ -191,7 +194,7 @@ class NodeReader {
     if (kinds.includes(written.text)) return;
     const other = kinds.find((kind) => kind.toLowerCase() === written.text.toLowerCase());
     if (other === undefined) return;
-    const message = `'${written.text}' inherits nothing of '${other}' in kinds: containerlab tells capitals apart there`;
+    const message = `'${written.text}' does not inherit from kinds.${other}, because containerlab matches these names case-sensitively`;
     this.#leaveOut('kind', written, message);
   }
 
@@ -202,7 +205,7 @@ class NodeReader {
     if (group === undefined || groups.includes(group.text)) return;
     const near = nearName(group.text, groups);
     if (near === undefined) return;
-    const message = `there is no group '${group.text}', so nothing is inherited from one; there is '${near}'`;
+    const message = `group '${group.text}' is not defined, so the node inherits nothing from it; did you mean '${near}'?`;
     this.#leaveOut('group', group, message);
   }
 
@@ -214,7 +217,7 @@ class NodeReader {
 
   #image(kind: string): Image | undefined {
     if (kind === 'ovs-bridge' && this.#node.kind !== undefined) {
-      this.#leaveOut('kind', this.#node.kind, 'a Linux bridge stands in for Open vSwitch');
+      this.#leaveOut('kind', this.#node.kind, 'using a Linux bridge instead of Open vSwitch');
     }
     if (nodeKinds[kind] === 'bridge') return imageFor('bridge')?.image;
     const written = this.#imageAsked();
@@ -222,7 +225,7 @@ class NodeReader {
       return (written && imageFor(written.text)?.image) ?? images['linux'];
     }
     if (written === undefined) {
-      const message = `node '${this.#node.name}' has no image, and none is inherited`;
+      const message = `node '${this.#node.name}' has no image and does not inherit one`;
       // what would have given it one, had it been written as it is called
       const why = this.#notHonoured.findLast(({ key }) => key === 'kind' || key === 'group');
       this.#file.complain(
@@ -262,11 +265,11 @@ class NodeReader {
       ['none', 'bridge', 'default'].includes(mode.text)
     )
       return;
-    const message = `network-mode '${mode.text}': every node has a network namespace of its own`;
+    const message = `network-mode '${mode.text}' is not supported: every node has a separate network namespace`;
     const hint = mode.text.startsWith('container:')
-      ? `give the exec lines and link ends of '${this.#node.name}' to the node whose network it shares`
-      : 'leave it out: a lab never uses the network of the host';
-    this.#file.complain(mode.path, { message, expected: 'none, or nothing', hint });
+      ? `move the exec lines and link endpoints of '${this.#node.name}' to the node whose network it shares`
+      : "remove network-mode: a lab never uses the host's network";
+    this.#file.complain(mode.path, { message, expected: "'none', or no network-mode key", hint });
   }
 
   #leaveOut(key: string, written: Written, message: string): void {
@@ -283,7 +286,8 @@ class NodeReader {
     const own = this.#node.map('env');
     const imported = own.get('__IMPORT_ENVS');
     if (imported?.text === 'true') {
-      const message = "the machine's own variables would make runs differ from machine to machine";
+      const message =
+        'host environment variables are not imported, because runs would then differ between machines';
       this.#leaveOut('env', imported, message);
     }
     const given = Object.entries(texts(own)).filter(([name]) => name !== '__IMPORT_ENVS');

@@ -65,7 +65,7 @@ export class OneEndedLinks {
     const at = [...path, 'endpoint'];
     if (!isMap(this.#file.valueAt(at))) {
       this.#file.complain(path, {
-        message: `a link of type '${type}' has one 'endpoint' in the lab`,
+        message: `a link of type '${type}' needs a single 'endpoint'`,
         expected: 'endpoint: {node: a, interface: eth1}',
       });
       return;
@@ -85,7 +85,7 @@ export class OneEndedLinks {
       if (type === undefined) continue;
       if (outside.join(':') === '') {
         this.#file.complain(at, {
-          message: `'${pseudo}' needs the name of an interface`,
+          message: `'${pseudo}' needs an interface name`,
           expected: `'${pseudo}:interface'`,
         });
         return true;
@@ -120,8 +120,8 @@ export class OneEndedLinks {
         key: 'links',
         message:
           lan !== undefined && shared.has(lan)
-            ? `'${end.interface}' leads out of the lab (${type}): the nodes there reach each other over the switch '${lan}', nobody else answers`
-            : `'${end.interface}' leads out of the lab (${type}): the interface is there, nobody answers; for a neighbour, add a node`,
+            ? `'${end.interface}' is an external link (${type}): the nodes on it are connected through the switch '${lan}', but outside hosts are unreachable`
+            : `'${end.interface}' is an external link (${type}): the interface exists but has no peer; add a node if it needs a neighbor`,
         position: this.#file.positionOf(path),
       }));
   }
@@ -138,17 +138,25 @@ export class OneEndedLinks {
       this.#file.complain(at, { message, expected });
     };
     if (['host', 'mgmt-net', 'macvlan'].includes(type) && text('host-interface') === '') {
-      refuse('host-interface', `a link of type '${type}' has a 'host-interface'`, 'its name');
+      refuse(
+        'host-interface',
+        `a link of type '${type}' needs 'host-interface'`,
+        'an interface name',
+      );
     }
     if (type === 'macvlan' && text('mode') !== '' && !MODES.includes(text('mode'))) {
-      refuse('mode', `'${text('mode')}' is no mode of macvlan`, MODES.join(', '));
+      refuse('mode', `unknown macvlan mode '${text('mode')}'`, MODES.join(', '));
     }
     if (type !== 'vxlan' && type !== 'vxlan-stitch') return;
     if (text('remote') === '')
-      refuse('remote', `a link of type '${type}' has a 'remote'`, 'an address');
+      refuse('remote', `a link of type '${type}' needs 'remote'`, 'an address');
     const vni = this.#file.valueAt([...path, 'vni']);
     if (typeof vni !== 'number' || vni < 1 || vni >= 2 ** 24) {
-      refuse('vni', `a link of type '${type}' has a 'vni'`, 'a whole number, 1 to 16777215');
+      refuse(
+        'vni',
+        `a link of type '${type}' needs a valid 'vni'`,
+        'a whole number from 1 to 16777215',
+      );
     }
   }
 }

@@ -44,14 +44,14 @@ export function readPackages(
   if (where === undefined) return undefined;
   const list = file.valueAt(where) ?? [];
   if (!Array.isArray(list)) {
-    const message = "'packages' is a list of Debian packages";
+    const message = "'packages' must be a list of Debian packages";
     file.complain(where, { message, expected: EXPECTED });
     return undefined;
   }
   const names = list.map((_, index) => {
     const name = file.textAt([...where, index]) ?? '';
     if (!NAME.test(name)) {
-      const message = `'${name}' can't be the name of a Debian package`;
+      const message = `'${name}' is not a valid Debian package name`;
       file.complain([...where, index], { message, expected: EXPECTED });
     }
     return name;

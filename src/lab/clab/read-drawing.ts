@@ -20,9 +20,9 @@ export function readDrawing(text: string, file: string, nodes: readonly string[]
     annotations = JSON.parse(text);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return noDrawing(file, 'it is no JSON');
+    return noDrawing(file, 'it is not valid JSON');
   }
-  if (!isMap(annotations)) return noDrawing(file, 'it is no map');
+  if (!isMap(annotations)) return noDrawing(file, 'it is not a JSON object');
   // a bridge of the machine is a network there, and a node in the lab file
   const lists = [annotations['networkNodeAnnotations'], annotations['nodeAnnotations']];
   const entries = lists.flatMap((list): readonly unknown[] => (Array.isArray(list) ? list : []));
@@ -37,7 +37,7 @@ export function readDrawing(text: string, file: string, nodes: readonly string[]
 }
 
 export function noDrawing(file: string, why: string): LabDrawing {
-  return { places: {}, problem: `nodes do not stand as ${file} says: ${why}` };
+  return { places: {}, problem: `cannot use the node positions in ${file}: ${why}` };
 }
 
 function isNear(value: unknown): value is number {

@@ -134,13 +134,13 @@ function openLab(
   rejectForeignFile(text, file);
   const lab = LabFile.read(text, file, options);
   if (!isMap(lab.valueAt([]))) {
-    lab.complain([], { message: 'a lab file is a map', expected: 'name: … and topology: …' });
+    lab.complain([], { message: 'a lab file must be a map', expected: 'name: … and topology: …' });
     lab.throwIfWrong();
   }
   checkLab(lab);
   if (!isMap(lab.valueAt(['topology']))) {
     lab.complain(['topology'], {
-      message: "a lab has a 'topology', a map",
+      message: "a lab file needs a 'topology' map",
       expected: 'topology: {nodes: …, links: …}',
     });
     lab.throwIfWrong();
@@ -168,7 +168,7 @@ function withLooseEnds(
 
 function readName(lab: LabFile): string {
   const name = lab.textAt(['name']);
-  const expected = 'name: letters, digits and . _ -';
+  const expected = "a name with only letters, digits, '.', '_' and '-'";
   if (name === undefined || name === '')
     lab.complain([], { message: 'the lab has no name', expected });
   else if (/__git(?:Branch|Hash)__/.test(name)) {
@@ -176,7 +176,7 @@ function readName(lab: LabFile): string {
       message: "__gitBranch__ and __gitHash__ are not supported: a lab's name must not change",
     });
   } else if (!/^[a-zA-Z0-9][a-zA-Z0-9._-]*$/.test(name)) {
-    lab.complain(['name'], { message: `'${name}' can't be the name of a lab`, expected });
+    lab.complain(['name'], { message: `'${name}' is not a valid lab name`, expected });
   }
   return name ?? '';
 }
@@ -200,7 +200,7 @@ function nameLinks(lab: LabFile, links: ReadLinks['links']): readonly TopologyLi
   return links.map(({ name, path, ...link }) => {
     const given = lines.get(name ?? '');
     if (name !== undefined && given !== undefined) {
-      const message = `two links are named '${name}'; the first in line ${String(given)}`;
+      const message = `duplicate link name '${name}' (first used on line ${String(given)})`;
       lab.complain([...path, 'vars', 'chaos', 'name'], { message });
     }
     if (name !== undefined && given === undefined) lines.set(name, link.position.line);
@@ -248,7 +248,7 @@ function checkWaits(lab: LabFile, nodes: readonly ReadNode[]): void {
       open.push(...next);
     }
     if (!reached.has(name)) continue;
-    const message = `'${name}' waits for a node that waits for it`;
+    const message = `circular wait-for: '${name}' waits for a node that waits for '${name}'`;
     lab.complain(['topology', 'nodes', name], { message }, 'key');
     return;
   }
@@ -256,7 +256,7 @@ function checkWaits(lab: LabFile, nodes: readonly ReadNode[]): void {
   for (const [name, list] of waits) {
     for (const { node, until } of list) {
       if (until !== 'exited' || commands.has(node)) continue;
-      const message = `'${name}' waits for the end of '${node}', which has no cmd that ends`;
+      const message = `'${name}' waits for '${node}' to exit, but '${node}' has no cmd and never exits`;
       lab.complain(['topology', 'nodes', name], { message }, 'key');
     }
   }
@@ -264,8 +264,8 @@ function checkWaits(lab: LabFile, nodes: readonly ReadNode[]): void {
 
 function whatTheLabLoses(lab: LabFile): readonly NotHonoured[] {
   const lost = {
-    mgmt: 'nodes have the addresses, and nobody answers there: it would be a path around every fault',
-    settings: 'no certificates are issued',
+    mgmt: 'nodes get their management addresses, but the network is not connected, because traffic on it would bypass every fault',
+    settings: 'chaos does not issue certificates',
   };
   return Object.entries(lost)
     .filter(([key]) => lab.keysAt([]).includes(key))

@@ -16,11 +16,11 @@ export function readVariables(text: string, file: string): TemplateValue {
   const { node } = document.root;
   const value = valueOf(node);
   if (node.type === 'mapping' || value === undefined) return value;
-  throw new ChaosError('invalid', `${file} has no variables`, {
+  throw new ChaosError('invalid', `cannot read template variables from ${file}`, {
     problems: [
       {
         position: document.positionOf([]),
-        message: 'variables are a map',
+        message: 'the variables must be a map',
         expected: 'name: value',
       },
     ],

@@ -102,7 +102,7 @@ class SettingsReader {
     const bytes = bytesOf(written.text);
     if (bytes === undefined) {
       this.#file.complain(written.path, {
-        message: `'${written.text}' is no size`,
+        message: `'${written.text}' is not a valid size`,
         expected: '64MB, 1GiB',
       });
     }
@@ -119,7 +119,7 @@ class SettingsReader {
     const argv = form === 'CMD' ? rest : form === 'CMD-SHELL' ? shell(rest) : undefined;
     if (argv === undefined || argv.length === 0) {
       this.#file.complain([...at, 'test'], {
-        message: `a health check begins with CMD, CMD-SHELL or NONE, not '${form}'`,
+        message: `a health check must start with CMD, CMD-SHELL or NONE, not '${form}'`,
         expected: "test: [CMD-SHELL, 'curl -f http://localhost/']",
       });
       return undefined;
@@ -153,7 +153,7 @@ class SettingsReader {
   #tmpfs(): Readonly<Record<string, string>> {
     const mounts = [...this.#node.map('tmpfs')].flatMap(([path, written]) => {
       if (/^\/./.test(path)) return [[path, written.text] as const];
-      const message = `'${path}' is no absolute path in the node`;
+      const message = `the mount point '${path}' is not an absolute path`;
       this.#file.complain(written.path, { message, expected: 'tmpfs: { /data: size=64m }' }, 'key');
       return [];
     });
@@ -196,12 +196,12 @@ class SettingsReader {
         node === this.#node.name
       ) {
         this.#file.complain(at, {
-          message: `'${this.#node.name}' waits for no other node: '${node}'`,
+          message: `'${this.#node.name}' cannot wait for '${node}': wait-for must name another node in the lab`,
         });
         return [];
       }
       if (until === undefined) {
-        const message = `'${stage}' is no stage to wait for`;
+        const message = `cannot wait for the unknown stage '${stage}'`;
         this.#file.complain(at, { message, expected: Object.keys(STAGES).join(', ') });
         return [];
       }

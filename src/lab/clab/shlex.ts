@@ -45,6 +45,6 @@ export class OpenQuote extends SyntaxError {
 
 function escaped(command: string, index: number): string {
   if (index >= command.length)
-    throw new OpenQuote('a backslash at the end escapes nothing', index - 1);
+    throw new OpenQuote('the command ends with an unescaped backslash', index - 1);
   return command.charAt(index);
 }

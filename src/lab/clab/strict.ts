@@ -15,8 +15,9 @@ export function checkStrictly(file: LabFile, path: YamlPath, shape: Shape, what:
   if (value === null || value === undefined || shape === 'any') return;
   const wrong = (expected: string): void => {
     const isText = shape === 'text' && isMap(value) && Object.keys(value).length === 1;
-    const hint = "an unquoted ': ' makes a map of a text: quote it, or write no blank there";
-    const message = `${what} is ${nameOf(value)}`;
+    const hint =
+      "YAML reads a value with an unquoted ': ' as a map; quote the value, or remove the space after the colon";
+    const message = `${what} cannot be ${nameOf(value)}`;
     file.complain(path, { message, expected, ...(isText && { hint }) });
   };
   const fields = fieldsOf(shape, file.textAt([...path, 'type']));
@@ -42,7 +43,7 @@ export function checkStrictly(file: LabFile, path: YamlPath, shape: Shape, what:
   if (typeof value === 'object') return wrong(expectedScalar(shape));
   if (!isScalar(file.textAt(path) ?? '', file.isPlain(path), shape)) {
     const expected = expectedScalar(shape);
-    file.complain(path, { message: `${what} is '${file.textAt(path) ?? ''}'`, expected });
+    file.complain(path, { message: `${what} cannot be '${file.textAt(path) ?? ''}'`, expected });
   }
 }
 
@@ -129,18 +130,18 @@ function expectedScalar(shape: Shape): string {
     case 'flag':
       return 'true or false';
     case 'duration':
-      return 'a duration: 10h30m';
+      return 'a duration such as 10h30m';
     default:
-      return 'a text';
+      return 'a string';
   }
 }
 
 function expectedList(shape: Shape): string {
-  return elementOf(shape) === 'text' ? "a list of texts: ['…', '…']" : 'a list';
+  return elementOf(shape) === 'text' ? "a list of strings: ['…', '…']" : 'a list';
 }
 
 function expectedMap(shape: Shape): string {
-  return elementOf(shape) === 'text' ? 'a map of texts: {NAME: value}' : 'a map';
+  return elementOf(shape) === 'text' ? 'a map of strings: {NAME: value}' : 'a map';
 }
 
 function nameOf(value: unknown): string {

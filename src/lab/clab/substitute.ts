@@ -145,10 +145,10 @@ class Parser {
     const position = this.#positionAt(item.start);
     const problem = {
       position,
-      message: "'${' is never closed in its line",
+      message: "'${' is not closed on the same line",
       expected: '${NAME}, ${NAME:-default}, ${NAME:=default} or ${NAME:+other}',
-      hint: 'write $$ for a dollar sign',
+      hint: 'write $$ for a literal dollar sign',
     };
-    return new ChaosError('invalid', `${position.file} can't be read`, { problems: [problem] });
+    return new ChaosError('invalid', `cannot read ${position.file}`, { problems: [problem] });
   }
 }

@@ -43,7 +43,7 @@ export function isTrue(value: TemplateValue): boolean {
 
 export class NoValue extends RangeError {
   constructor(forWhat = '') {
-    super(`there is no value${forWhat}`);
+    super(`undefined value${forWhat}`);
   }
 }
 
@@ -68,7 +68,7 @@ function number(value: TemplateValue): number {
 
 function divisor(value: TemplateValue): number {
   const read = number(value);
-  if (read === 0) throw new RangeError('a division by 0');
+  if (read === 0) throw new RangeError('division by zero');
   return read;
 }
 
@@ -81,11 +81,14 @@ function sequence(values: readonly number[]): readonly number[] {
   if (step === 0) return [];
   const signed = end < start ? -Math.abs(step) : Math.abs(step);
   const count = Math.floor((end - start) / signed) + 1;
-  if (count > LONGEST_SEQUENCE) throw new RangeError(`seq: ${String(count)} numbers are too many`);
+  if (count > LONGEST_SEQUENCE)
+    throw new RangeError(
+      `seq: too many numbers: ${String(count)} (limit ${String(LONGEST_SEQUENCE)})`,
+    );
   return Array.from({ length: count }, (_, index) => start + index * signed);
 }
 
-const ALIKE_ONLY = 'numbers are compared with numbers, texts with texts';
+const ALIKE_ONLY = 'cannot compare these types; compare two numbers or two strings';
 
 /** A number is never equal to its text: Go refuses to compare the two. */
 function isSame(a: TemplateValue, b: TemplateValue): boolean {
@@ -103,14 +106,15 @@ function sizeOf(value: TemplateValue): number {
   if (typeof value === 'string') return Buffer.byteLength(value);
   if (Array.isArray(value)) return value.length;
   if (typeof value === 'object') return Object.keys(value).length;
-  throw new RangeError('only texts, lists and maps have a length');
+  throw new RangeError('only strings, lists and maps have a length');
 }
 
 function at(value: TemplateValue, key: TemplateValue): TemplateValue {
-  if (typeof value !== 'object') throw new RangeError('there is nothing to index');
-  if (typeof key !== 'string' && typeof key !== 'number') throw new RangeError('that is no index');
+  if (typeof value !== 'object') throw new RangeError('only lists and maps can be indexed');
+  if (typeof key !== 'string' && typeof key !== 'number')
+    throw new RangeError('an index must be a number or a string');
   if (Array.isArray(value) && (typeof key !== 'number' || key < 0 || key >= value.length)) {
-    throw new RangeError(`there is no entry ${String(key)}`);
+    throw new RangeError(`the list has no index ${String(key)}`);
   }
   return (value as Readonly<Record<string, TemplateValue>>)[key];
 }
@@ -129,7 +133,8 @@ function formatted(format: string, values: readonly TemplateValue[]): string {
       return made.padStart(size, flags.includes('0') ? '0' : ' ');
     },
   );
-  if (next !== values.length) throw new RangeError('printf: verbs and values do not match');
+  if (next !== values.length)
+    throw new RangeError('printf: the number of values does not match the format');
   return text;
 }
 
@@ -149,6 +154,6 @@ function verbatim(verb: string, value: TemplateValue, precision: string | undefi
     case 'f':
       return number(value).toFixed(Number(precision ?? 6));
     default:
-      throw new RangeError(`printf: %${verb} is not rendered here`);
+      throw new RangeError(`printf: %${verb} is not supported`);
   }
 }

@@ -56,7 +56,8 @@ class Parser {
 
   run(): readonly TemplateNode[] {
     const { nodes, end } = this.#nodes();
-    if (end !== undefined) throw new TemplateRefusal(this.#offset, `'${end}' ends nothing`);
+    if (end !== undefined)
+      throw new TemplateRefusal(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
     return nodes;
   }
 
@@ -85,7 +86,7 @@ class Parser {
 
   #action(offset: number, keyword: string | undefined): TemplateNode {
     if (keyword !== undefined && NOT_RENDERED.includes(keyword)) {
-      throw new TemplateRefusal(offset, `'${keyword}' in a template is not rendered here`);
+      throw new TemplateRefusal(offset, `'${keyword}' is not supported in templates`);
     }
     if (keyword === 'break' || keyword === 'continue') return { type: keyword, offset };
     if (keyword !== 'if' && keyword !== 'with' && keyword !== 'range') {
@@ -130,7 +131,7 @@ class Parser {
 
   #done(): void {
     const word = this.#peek();
-    if (word !== undefined) throw new TemplateRefusal(word.offset, `'${word.text}' is too much`);
+    if (word !== undefined) throw new TemplateRefusal(word.offset, `unexpected '${word.text}'`);
   }
 
   #pipe(): Pipe {
@@ -195,7 +196,7 @@ class Parser {
       case 'mark': {
         if (word.text === '.') return { type: 'dot' };
         if (word.text !== '(')
-          throw new TemplateRefusal(word.offset, `'${word.text}' can't stand here`);
+          throw new TemplateRefusal(word.offset, `'${word.text}' is not allowed here`);
         const pipe = this.#pipe();
         if (!this.#isMark(')')) throw new TemplateRefusal(word.offset, "'(' is never closed");
         this.#word += 1;

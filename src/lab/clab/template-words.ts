@@ -70,7 +70,7 @@ function readAction(source: string, open: number, trims: boolean, chunks: Chunk[
     if (match?.groups === undefined) {
       const rest = source.slice(at, at + 1);
       if (rest === '') throw new TemplateRefusal(open, "'{{' is never closed");
-      throw new TemplateRefusal(at, `'${rest}' has no meaning in a template`);
+      throw new TemplateRefusal(at, `unexpected '${rest}' in a template`);
     }
     words.push(wordOf(match.groups, at, blanks > 0));
     at += match[0].length;

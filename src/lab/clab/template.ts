@@ -25,10 +25,10 @@ export function renderTemplate(source: string, data: TemplateValue, file: string
       message: error.message,
       hint:
         error.cause instanceof NoValue
-          ? `values are looked for beside it, in ${file.replace(/^.*\/|\.[^./]*$/gu, '')}_vars.yml`
-          : 'every lab file is a Go template: render it with containerlab (deploy --export-rendered), or write it out',
+          ? `define the value in ${file.replace(/^.*\/|\.[^./]*$/gu, '')}_vars.yml next to the lab file`
+          : 'lab files are read as Go templates; render this one with containerlab deploy --export-rendered, or rewrite it as plain YAML',
     };
-    throw new ChaosError('invalid', `the template ${file} can't be rendered`, {
+    throw new ChaosError('invalid', `cannot render the template ${file}`, {
       problems: [problem],
     });
   }
@@ -152,14 +152,17 @@ class Renderer {
       const { name } = first.base;
       const called = Object.hasOwn(templateFunctions, name) ? templateFunctions[name] : undefined;
       if (called === undefined || first.fields.length > 0) {
-        throw new TemplateRefusal(first.offset, `'${name}' in a template is not rendered here`);
+        throw new TemplateRefusal(first.offset, `'${name}' is not supported in templates`);
       }
       const values = [...rest.map((operand) => this.#operand(operand)), ...piped];
       return guarded(first.offset, () => called(...values));
     }
     const extra = rest[0] ?? (piped.length > 0 ? first : undefined);
     if (first === undefined || extra !== undefined) {
-      throw new TemplateRefusal(extra?.offset ?? 0, 'this is no function and takes no value');
+      throw new TemplateRefusal(
+        extra?.offset ?? 0,
+        'unexpected argument: only functions take arguments',
+      );
     }
     return this.#operand(first);
   }
@@ -170,7 +173,7 @@ class Renderer {
       // of what nobody gives, Go takes nothing: `if .a.b` is false without a variables file
       if (value === undefined) return undefined;
       if (typeof value !== 'object' || Array.isArray(value)) {
-        const error = new NoValue(` to take '.${field}' of`);
+        const error = new NoValue(`: cannot read its field '.${field}'`);
         throw new TemplateRefusal(offset, error.message, error);
       }
       const map = value as Readonly<Record<string, TemplateValue>>;
@@ -212,7 +215,7 @@ function itemsOf(
   if (typeof value === 'object') {
     return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
   }
-  throw new TemplateRefusal(offset, 'range goes over lists, maps and numbers');
+  throw new TemplateRefusal(offset, 'range needs a list, a map or a number');
 }
 
 function guarded<T>(offset: number, body: () => T): T {

@@ -6,19 +6,19 @@ import { RELEASES } from '../../service/release.ts';
 
 type Complaint = Omit<Problem, 'position'>;
 
-export const EXPECTED_IMAGES: string = `one of ${Object.keys(images).join(', ')}, or a public one that these stand for (chaos list services)`;
+export const EXPECTED_IMAGES: string = `one of ${Object.keys(images).join(', ')}, or a public image that they replace (chaos list services)`;
 
 /** What is wrong with an image that is not here and that none of ours stands for, and what to do. */
 export function unknownImage(image: string, node: string): Complaint {
   const near = nearImage(image);
   const instead = `--image '${image}=${near ?? 'linux'}', or lab: {images: …} in a scenario, or the label chaos.image`;
   return {
-    message: `no image of ours stands for '${image}' (node '${node}')`,
+    message: `no built-in image replaces '${image}' (node '${node}')`,
     expected: EXPECTED_IMAGES,
     ...(near !== undefined && { near }),
     hint: isReference(image)
-      ? `chaos images pull ${image} fetches it; or take one of ours: ${instead}`
-      : `no registry has such a name (capitals, blanks); take one of ours: ${instead}`,
+      ? `chaos images pull ${image} downloads it; or select a built-in image with ${instead}`
+      : `this is not a valid image reference (check for uppercase letters and spaces); select a built-in image with ${instead}`,
   };
 }
 
@@ -29,7 +29,7 @@ export function unknownRelease(image: string): Complaint | undefined {
   if (rest.length === 0 && RELEASES.some((one) => one === release)) return undefined;
   const near = nearName(release, RELEASES);
   return {
-    message: `image '${image}': there is no release '${[release, ...rest].join('@')}'`,
+    message: `image '${image}': unknown release '${[release, ...rest].join('@')}'`,
     expected: RELEASES.map((one) => `${name}@${one}`).join(' or '),
     ...(near !== undefined && { near: `${name}@${near}` }),
   };

@@ -36,7 +36,7 @@ export function findContainerlab(environment: Environment): string | undefined {
 export function requireContainerlab(environment: Environment): string {
   const path = findContainerlab(environment);
   if (path !== undefined) return path;
-  throw new ChaosError('cannot-run-here', 'the stock containerlab has not been built here', {
+  throw new ChaosError('cannot-run-here', 'containerlab has not been built on this machine', {
     hint: 'chaos lab containerlab',
   });
 }
@@ -60,13 +60,9 @@ export async function buildContainerlab(
   const path = binaryPath(environment);
   if (existsSync(path)) return path;
   if (!hasGo(environment)) {
-    throw new ChaosError(
-      'cannot-run-here',
-      'containerlab is built with Go 1.26, which is not here',
-      {
-        hint: 'https://go.dev/dl/ (Debian has an older one); it must be in the PATH',
-      },
-    );
+    throw new ChaosError('cannot-run-here', 'cannot build containerlab: Go 1.26 was not found', {
+      hint: "install Go from https://go.dev/dl/ and add it to PATH (Debian's version is too old)",
+    });
   }
   const cache = dirname(dirname(path));
   mkdirSync(cache, { recursive: true });

@@ -19,7 +19,7 @@ const WORK = '/run/chaos-images';
 const KEPT = ['image', 'overlay2'];
 
 async function main({ archive, disk, work, images }: ContainerImagesOrder): Promise<void> {
-  say(`archive of ${images.map(({ tag }) => tag).join(', ')}`);
+  say(`writing an archive of ${images.map(({ tag }) => tag).join(', ')}`);
   await writeImageArchive(archive, work, images);
   // in memory: overlay2 does not work on every file system that a cache may be on
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');

@@ -41,7 +41,7 @@ export async function requirePrograms(): Promise<void> {
     if (exitCode !== 0) missing.push(debian);
   }
   if (missing.length === 0) return;
-  throw new ChaosError('cannot-run-here', 'what builds images is missing', {
+  throw new ChaosError('cannot-run-here', 'cannot build images: required programs are missing', {
     hint: `apt-get install --no-install-recommends ${missing.join(' ')}`,
   });
 }

@@ -18,8 +18,8 @@ export async function checkImages(
     if (!isPulled(node) && !(await isThere(docker, dockerImage(node)))) missing.push(node);
   }
   if (missing.length === 0) return;
-  const what = missing.map((node) => `node '${node.name}': image: ${dockerImage(node)}`);
-  throw new ChaosError('lab-failed', `not in ${whose(run)}: ${what.join('; ')}`, {
+  const what = missing.map((node) => `${dockerImage(node)} (node '${node.name}')`);
+  throw new ChaosError('lab-failed', `images are missing from ${whose(run)}: ${what.join(', ')}`, {
     hint: [...new Set(missing.map((node) => remedy(node, nodes, run)))].join('\n'),
   });
 }
@@ -43,8 +43,8 @@ async function isThere(docker: Docker, image: string): Promise<boolean> {
 
 function whose(run: string | null): string {
   return run === null
-    ? "the Docker of this run's own, which has what 'chaos lab images build' has made"
-    : "the machine's Docker";
+    ? "the run's private Docker, which has only the images from 'chaos lab images build'"
+    : "the host's Docker";
 }
 
 function remedy(node: TopologyNode, nodes: readonly TopologyNode[], run: string | null): string {
@@ -53,8 +53,8 @@ function remedy(node: TopologyNode, nodes: readonly TopologyNode[], run: string 
     const build = `sudo ${buildCommand(containerImagesOf({ nodes: ours })).join(' ')}`;
     return run === null ? build : `${build} --docker host`;
   }
-  const label = 'in the lab file labels: {chaos.image: linux}, for an image of ours in its place';
+  const label = 'set labels: {chaos.image: linux} in the lab file to use a built-in image instead';
   return run === null
-    ? `sudo ${buildCommand(containerImagesOf({ nodes })).join(' ')}; or --docker host, for images of the machine's Docker; or ${label}`
-    : `docker pull ${node.image}; or image-pull-policy: IfNotPresent in the lab file; or ${label}`;
+    ? `sudo ${buildCommand(containerImagesOf({ nodes })).join(' ')}; or pass --docker host to use the images of the host's Docker; or ${label}`
+    : `docker pull ${node.image}; or set image-pull-policy: IfNotPresent in the lab file; or ${label}`;
 }

@@ -28,9 +28,9 @@ export interface DockerChoice {
 
 /** What each place is, for people. */
 export const PLACES: Readonly<Record<DockerPlaceName, string>> = {
-  host: "the machine's Docker",
-  own: "a Docker of the run's own in a sandbox on the host's kernel",
-  guest: "a Docker of the run's own in the embedded kernel",
+  host: "the host's Docker",
+  own: 'a private Docker in a sandbox on the host kernel',
+  guest: 'a private Docker in the embedded kernel',
 };
 
 /**
@@ -42,8 +42,8 @@ export const PLACES: Readonly<Record<DockerPlaceName, string>> = {
 export function chooseDocker(asked: DockerAsked, offers: DockerOffers): DockerChoice {
   if (asked.clock === 'warp') {
     // its start-up waits in loops that no time passes in (tried on 7.3: containerd's shim stood still)
-    throw new ChaosError('cannot-run-here', 'Docker stands still in the warp clock', {
-      hint: '--clock real, or --driver netns',
+    throw new ChaosError('cannot-run-here', 'Docker cannot run with the warp clock', {
+      hint: 'use --clock real or --driver netns',
     });
   }
   const places = placesFor(asked);
@@ -54,7 +54,10 @@ export function chooseDocker(asked: DockerAsked, offers: DockerOffers): DockerCh
       passed.push(`${PLACES[place]}: ${offer.detail}`);
       continue;
     }
-    const why = [`${PLACES[place]} (${offer.detail})`, ...passed.map((each) => `not ${each}`)];
+    const why = [
+      `${PLACES[place]} (${offer.detail})`,
+      ...passed.map((each) => `cannot use ${each}`),
+    ];
     return { place, why: why.join('; ') };
   }
   const fixes = places.flatMap((place) => {
@@ -65,7 +68,7 @@ export function chooseDocker(asked: DockerAsked, offers: DockerOffers): DockerCh
   if (isElsewhere) fixes.push('--kernel embedded');
   throw new ChaosError(
     'cannot-run-here',
-    `there is no Docker for this lab here: ${passed.join('; ')}`,
+    `no usable Docker was found for this lab: ${passed.join('; ')}`,
     { hint: [...new Set(fixes), '--driver netns'].join('\n  or: ') },
   );
 }
@@ -74,8 +77,8 @@ export function chooseDocker(asked: DockerAsked, offers: DockerOffers): DockerCh
 function placesFor({ docker, kernel }: DockerAsked): readonly DockerPlaceName[] {
   if (docker === 'host') {
     if (kernel !== 'embedded') return ['host'];
-    throw new ChaosError('usage', "the machine's Docker has the host's kernel", {
-      hint: '--kernel host, or --docker own',
+    throw new ChaosError('usage', "the host's Docker cannot run on the embedded kernel", {
+      hint: 'use --kernel host or --docker own',
     });
   }
   const own: readonly DockerPlaceName[] =

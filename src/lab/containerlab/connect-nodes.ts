@@ -92,7 +92,7 @@ function powerOf(
       );
     },
     failed: (message) => {
-      context.onEvent({ type: 'notice', node: name, message: `did not come back: ${message}` });
+      context.onEvent({ type: 'notice', node: name, message: `failed to restart: ${message}` });
     },
   });
 }

@@ -73,7 +73,7 @@ export class ContainerNode implements StartedNode, ServedNode {
     if (!State.Running) {
       const { ExitCode, Error: error } = State;
       const how = error === '' ? `exit code ${String(ExitCode)}` : error;
-      throw new ChaosError('lab-failed', `node '${topology.name}': its container ended (${how})`);
+      throw new ChaosError('lab-failed', `node '${topology.name}': the container exited (${how})`);
     }
     // events name containers by their whole id
     return new ContainerNode(topology, State.Pid, docker.getContainer(Id), place);

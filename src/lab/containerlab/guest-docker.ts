@@ -17,7 +17,7 @@ const DIRECTORY = '/run/chaos-lab';
 /** A Docker of the embedded kernel's own, which starts with the images of its disk. */
 export async function openGuestDocker(context: LabContext): Promise<LabDocker> {
   if (!existsSync(join(DISK, 'overlay2'))) {
-    throw new ChaosError('bug', 'this embedded kernel was started without a disk of images');
+    throw new ChaosError('bug', 'the embedded kernel was started without an image disk');
   }
   for (const path of [OWN_DIRECTORY, DIRECTORY]) mkdirSync(path, { recursive: true });
   mountDataRoot(DISK, DATA_ROOT);

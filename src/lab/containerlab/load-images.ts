@@ -25,7 +25,7 @@ export async function loadIntoMachine(
   const machine = await askMachineDocker(environment);
   if ('lacks' in machine) {
     throw new ChaosError('cannot-run-here', machine.lacks, {
-      hint: 'systemctl start docker, or DOCKER_HOST=unix:///path/of/its/socket',
+      hint: 'run systemctl start docker, or set DOCKER_HOST=unix:///path/to/docker.sock',
     });
   }
   const { docker } = machine;

@@ -23,11 +23,12 @@ export async function askMachineDocker(environment: Environment): Promise<Machin
   const socket = dockerSocket(environment);
   if (socket === undefined) {
     return {
-      lacks: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, no socket of this machine`,
+      lacks: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket`,
     };
   }
   // its client takes time to load, and gigabytes of address space
-  if (!existsSync(socket)) return { lacks: `no daemon answers at ${socket} (ENOENT)` };
+  if (!existsSync(socket))
+    return { lacks: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
   const address = `unix://${socket}`;
   const asked = await dockerAt(address, ANSWERS_WITHIN_MS);
   try {
@@ -37,11 +38,13 @@ export async function askMachineDocker(environment: Environment): Promise<Machin
     };
     const apart = SecurityOptions?.find((each) => /name=(rootless|userns)/.test(each));
     if (apart !== undefined) {
-      return { lacks: `the daemon at ${socket} has a user namespace of its own (${apart})` };
+      return {
+        lacks: `the Docker daemon at ${socket} uses a user namespace (${apart}), which is not supported`,
+      };
     }
     return { socket, docker: await dockerAt(address), version: ServerVersion };
   } catch (error) {
-    return { lacks: `no daemon answers at ${socket} (${reasonOf(error)})` };
+    return { lacks: `cannot connect to the Docker daemon at ${socket} (${reasonOf(error)})` };
   }
 }
 

@@ -61,8 +61,8 @@ export async function startOwnDocker(options: OwnDockerOptions): Promise<OwnDock
   const docker = await dockerAt(ADDRESS);
   for (let waitedMs = 0; !(await answers(docker)); waitedMs += READY_POLL_MS) {
     signal.throwIfAborted();
-    if (ended !== undefined) throw failed(`ended (${ended})`, logPath);
-    if (waitedMs > READY_WITHIN_MS) throw failed('does not answer', logPath);
+    if (ended !== undefined) throw failed(`exited (${ended})`, logPath);
+    if (waitedMs > READY_WITHIN_MS) throw failed('is not responding', logPath);
     await sleep(READY_POLL_MS);
   }
   return { docker, address: ADDRESS, stop: () => end(daemon, gone) };
@@ -113,6 +113,6 @@ async function end(daemon: ChildProcess, gone: Promise<void>): Promise<void> {
 function failed(what: string, logPath: string): ChaosError {
   const tail = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-8).join('\n');
   return new ChaosError('lab-failed', `the sandbox's dockerd ${what}`, {
-    hint: tail === '' ? 'apt-get install docker.io' : `the end of its log:\n${tail}`,
+    hint: tail === '' ? 'apt-get install docker.io' : `last lines of its log:\n${tail}`,
   });
 }

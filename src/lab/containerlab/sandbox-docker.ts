@@ -24,7 +24,7 @@ export async function openSandboxDocker(
 ): Promise<LabDocker> {
   const { containerlab, archive, controlGroup } = place;
   // it is in no namespace: all the rest ends with the sandbox
-  await context.journal?.(`remove control group ${controlGroup}`, {
+  await context.journal?.(`remove cgroup ${controlGroup}`, {
     ...{ do: 'remove-control-group', name: controlGroup },
   });
   coverWithMemory('/run', [context.runDirectory]);

@@ -87,7 +87,7 @@ function sayWhatTheKernelHasNot({ name, settings }: TopologyNode, context: LabCo
   const controllers = '/sys/fs/cgroup/cgroup.controllers';
   const known = existsSync(controllers) ? readFileSync(controllers, 'utf8').split(/\s/) : [];
   if (settings?.container?.['cpu-set'] === undefined || known.includes('cpuset')) return;
-  const message = 'this kernel does not bind processes to processors (cgroup controller cpuset)';
+  const message = 'this kernel cannot pin processes to CPUs: it has no cpuset cgroup controller';
   context.onEvent({ type: 'notice', node: name, key: 'cpu-set', message });
 }
 

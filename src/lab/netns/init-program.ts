@@ -44,7 +44,8 @@ const DATA = Buffer.concat([Buffer.from([1]), Buffer.alloc(31), Buffer.from('/pr
 /** An executable of one segment (elf(5)). */
 export function initProgram(architecture: NodeJS.Architecture): Buffer {
   const target = MACHINES[architecture];
-  if (target === undefined) throw new RangeError(`nodes have no init for ${architecture} yet`);
+  if (target === undefined)
+    throw new RangeError(`no node init program is available for ${architecture}`);
   const hex = target.code.replaceAll(/\/\/.*$/gm, '').replaceAll(/\s/g, '');
   const body = Buffer.concat([Buffer.from(hex, 'hex'), DATA]);
   const base = 0x400000n;

@@ -18,7 +18,7 @@ import { prepareSite } from './node-root.ts';
 /** Linux namespaces: every node raised only as far as it needs, every link through the wire room. */
 export const netnsDriver: LabDriver = {
   name: 'netns',
-  about: 'Linux namespaces and veth pairs from one process; no Docker',
+  about: 'Linux namespaces and veth pairs, managed by one process without Docker',
   start: startLab,
 };
 
@@ -129,7 +129,7 @@ function raise(
 
 function treeOf({ name }: TopologyNode, { images: atHand }: LabContext): ImageTree {
   const tree = atHand?.trees[atHand.ofNode[name] ?? ''];
-  if (tree === undefined) throw new ChaosError('bug', `node '${name}' has no file tree`);
+  if (tree === undefined) throw new ChaosError('bug', `node '${name}' has no root filesystem`);
   return tree;
 }
 

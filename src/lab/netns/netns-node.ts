@@ -90,7 +90,7 @@ export class NetnsNode implements StartedNode, ServedNode {
   /** Synchronous: its root is there, and its init runs. Again after a crash, as at the start. */
   raise(): void {
     if (this.#fds.mnt !== undefined) return;
-    if (this.power?.isOn === false) throw new Error(`node '${this.name}' has no power`);
+    if (this.power?.isOn === false) throw new Error(`node '${this.name}' is powered off`);
     const { name, topology } = this;
     const { hostname = name } = topology.settings ?? {};
     const { layers, inMemory } = this.#files;
@@ -259,7 +259,7 @@ function waitFor(ready: number, node: string): void {
     const answered = attempt.poll(fds, 1, INIT_WITHIN_MS);
     if (answered === 1) return;
     if (answered === 0 || lastErrno() !== ERRNO.EINTR) {
-      throw new Error(`the init of node '${node}' does not start`);
+      throw new Error(`the init process of node '${node}' failed to start`);
     }
   }
 }

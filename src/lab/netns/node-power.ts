@@ -160,7 +160,7 @@ async function endProcesses(netnsFd: number): Promise<void> {
     }
     await new Promise((resolve) => setTimeout(resolve, 1));
   }
-  throw new Error(`processes that do not end: ${names(netnsFd)}`);
+  throw new Error(`these processes did not exit: ${names(netnsFd)}`);
 }
 
 function names(netnsFd: number): string {

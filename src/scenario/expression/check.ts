@@ -23,7 +23,7 @@ export function checkExpressionAs(
 ): Expression {
   const found = checkExpression(expression, scope);
   if (found.type !== type) {
-    throw new ExpressionError(expression.offset, `this is ${nameOfType(found.type)}`, {
+    throw new ExpressionError(expression.offset, `wrong type: this is ${nameOfType(found.type)}`, {
       expected: type === 'boolean' ? 'a condition such as gw.masters <= 1' : nameOfType(type),
     });
   }
@@ -40,7 +40,10 @@ export function foldParams(
   const { type } = typed;
   if (typeof value === 'boolean' || typeof value === 'string') return value;
   if (value === null || !Number.isFinite(value) || type === 'boolean' || type === 'state') {
-    throw new ExpressionError(expression.offset, 'this has no value (a division by zero?)');
+    throw new ExpressionError(
+      expression.offset,
+      'this expression has no value; check for a division by zero',
+    );
   }
   return { dimension: type, value, text: printExpression(expression) };
 }
@@ -75,7 +78,7 @@ class Checker {
         return { expression: { ...expression, of: of.expression }, type: of.type };
       }
       case 'list':
-        throw new ExpressionError(expression.offset, "a list stands only after 'in'");
+        throw new ExpressionError(expression.offset, "a list is allowed only after 'in'");
       case 'binary':
         return this.#binary(expression);
       default:
@@ -87,7 +90,7 @@ class Checker {
     const value = this.#scope.params.get(name);
     if (value === undefined) {
       const near = nearName(name, this.#scope.params.keys());
-      throw new ExpressionError(offset, `there is no parameter '$${name}'`, {
+      throw new ExpressionError(offset, `unknown parameter '$${name}'`, {
         near: near === undefined ? undefined : `$${near}`,
       });
     }
@@ -213,7 +216,9 @@ class Checker {
   #number(expression: Expression): { readonly expression: Expression; readonly type: Dimension } {
     const { expression: checked, type } = this.check(expression);
     if (type !== 'boolean' && type !== 'state') return { expression: checked, type };
-    const expected = 'a number, or a figure with its unit';
-    throw new ExpressionError(expression.offset, `this is ${nameOfType(type)}`, { expected });
+    const expected = 'a number, with or without a unit';
+    throw new ExpressionError(expression.offset, `wrong type: this is ${nameOfType(type)}`, {
+      expected,
+    });
   }
 }

@@ -13,7 +13,7 @@ export interface TypedExpression {
 type Binary = Extract<Expression, { type: 'binary' }>;
 
 export function nameOfType(type: ExpressionType): string {
-  if (type === 'boolean') return 'true or false';
+  if (type === 'boolean') return 'a boolean';
   if (type === 'state') return 'a state';
   return dimensionExamples[type];
 }
@@ -36,7 +36,7 @@ export function sameType(
   if (left.type === right.type) return;
   throw new ExpressionError(
     offset,
-    `'${expression.operator}' compares or joins two of a kind, and the left side is ${nameOfType(left.type)}, the right side ${nameOfType(right.type)}`,
+    `'${expression.operator}' needs the same type on both sides, but the left side is ${nameOfType(left.type)} and the right side is ${nameOfType(right.type)}`,
     {
       expected: nameOfType(left.type),
     },
@@ -65,6 +65,6 @@ export function resultOf(
   const done = operator === '*' ? 'multiply' : 'divide';
   throw new ExpressionError(
     expression.offset,
-    `can't ${done} ${nameOfType(left.type)} by ${nameOfType(right.type)}`,
+    `cannot ${done} ${nameOfType(left.type)} by ${nameOfType(right.type)}`,
   );
 }

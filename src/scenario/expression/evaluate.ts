@@ -26,7 +26,7 @@ export function evaluate(expression: Expression, lookup: SignalLookup): SignalVa
     case 'param':
       throw new Error(`parameter $${expression.name} was not resolved before evaluation`);
     case 'list':
-      throw new Error('a list is only the right side of in');
+      throw new Error("a list can only be evaluated on the right side of 'in'");
     default:
       return expression satisfies never;
   }

@@ -63,13 +63,14 @@ class Parser {
 
   get #token(): Token {
     const token = this.#tokens[this.#next] ?? this.#tokens.at(-1);
-    if (token === undefined) throw new Error('no tokens, not even the end');
+    if (token === undefined) throw new Error('the token list has no end token');
     return token;
   }
 
   expression(): Expression {
     this.#depth += 1;
-    if (this.#depth > maxDepth) throw new ExpressionError(this.#token.offset, 'nested too deeply');
+    if (this.#depth > maxDepth)
+      throw new ExpressionError(this.#token.offset, 'the expression is nested too deeply');
     const terms = [this.#and()];
     while (this.takeWord('or')) terms.push(this.#and());
     this.#depth -= 1;
@@ -81,7 +82,7 @@ class Parser {
     throw (
       this.#slip() ??
       new ExpressionError(this.#token.offset, `unexpected ${this.#describe(this.#token)}`, {
-        expected: 'an operator or the end',
+        expected: 'an operator or the end of the expression',
       })
     );
   }
@@ -97,16 +98,21 @@ class Parser {
       new ExpressionError(before.offset, why, { hint: `write ${text}` });
     if (before.type === 'quantity' && token.type === 'name') {
       const unit = unitMeant(second);
-      if (unit !== undefined) return write('a number and its unit are one word', first + unit);
+      if (unit !== undefined)
+        return write('no space is allowed between a number and its unit', first + unit);
     }
     if (before.type === 'quantity' && token.type === 'quantity') {
-      return write('a quantity is one word', first + second);
+      return write('no space is allowed inside a quantity', first + second);
     }
     if (before.type === 'quantity' && next?.type === 'quantity' && second === ',') {
       const [, digits = '', unitName = ''] = /^(\d+)(.*)$/su.exec(textOf(next)) ?? [];
-      return new ExpressionError(before.offset, `'${first},${textOf(next)}' is no quantity`, {
-        hint: withoutComma(first, digits, unitName),
-      });
+      return new ExpressionError(
+        before.offset,
+        `'${first},${textOf(next)}' is not a valid quantity`,
+        {
+          hint: withoutComma(first, digits, unitName),
+        },
+      );
     }
     if (token.type !== 'name') return undefined;
     const word = second.toLowerCase();
@@ -116,7 +122,7 @@ class Parser {
       });
     }
     if (before.type === 'name' && (word === 'start' || word === 'end')) {
-      return write(`an edge of '${first}' is one word`, `${first}.${word}`);
+      return write(`a dot is missing between '${first}' and '${second}'`, `${first}.${word}`);
     }
     return undefined;
   }
@@ -160,7 +166,7 @@ class Parser {
    */
   #chain(operator: BinaryOperator, terms: readonly Expression[]): Expression {
     const [first, ...others] = terms;
-    if (first === undefined) throw new Error('a chain has a term');
+    if (first === undefined) throw new Error('an operator chain needs at least one term');
     if (terms.length <= LONG_CHAIN) {
       return others.reduce((left, right) => this.#binary(operator, left, right), first);
     }
@@ -173,7 +179,8 @@ class Parser {
     const { offset } = this.#token;
     if (!this.takeWord('not')) return this.#comparison();
     this.#depth += 1;
-    if (this.#depth > maxDepth) throw new ExpressionError(offset, 'nested too deeply');
+    if (this.#depth > maxDepth)
+      throw new ExpressionError(offset, 'the expression is nested too deeply');
     const of = this.#not();
     this.#depth -= 1;
     return { type: 'not', of, offset, length: of.offset + of.length - offset };
@@ -193,7 +200,7 @@ class Parser {
     const again = this.#token;
     if (again.type === 'symbol' && comparisons.includes(again.value as BinaryOperator)) {
       const hint = "write 'a < b and b < c'";
-      throw new ExpressionError(again.offset, 'comparisons do not chain', { hint });
+      throw new ExpressionError(again.offset, 'comparisons cannot be chained', { hint });
     }
     return result;
   }
@@ -231,7 +238,8 @@ class Parser {
     const { offset } = this.#token;
     if (!this.takeSymbol('-')) return this.#primary();
     this.#depth += 1;
-    if (this.#depth > maxDepth) throw new ExpressionError(offset, 'nested too deeply');
+    if (this.#depth > maxDepth)
+      throw new ExpressionError(offset, 'the expression is nested too deeply');
     const of = this.#unary();
     this.#depth -= 1;
     return { type: 'negative', of, offset, length: of.offset + of.length - offset };
@@ -257,7 +265,10 @@ class Parser {
         return { type: 'param', name: token.value, offset, length };
       case 'name':
         if (this.#token.type === 'symbol' && this.#token.value === '(') {
-          throw new ExpressionError(offset, `there is no function '${token.value}'`);
+          throw new ExpressionError(
+            offset,
+            `cannot call '${token.value}': expressions do not support functions`,
+          );
         }
         return { type: 'signal', path: token.value, offset, length };
       default:

@@ -68,8 +68,8 @@ export function unknownSignal(
 ): ExpressionError {
   for (let i = path.indexOf('-'); i > 0; i = path.indexOf('-', i + 1)) {
     if (!signals.has(path.slice(0, i))) continue;
-    const hint = `a hyphen belongs to a name; a subtraction has spaces: ${path.slice(0, i)} - ${path.slice(i + 1)}`;
-    return new ExpressionError(offset, `there is no signal '${path}'`, { hint });
+    const hint = `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, i)} - ${path.slice(i + 1)}`;
+    return new ExpressionError(offset, `unknown signal '${path}'`, { hint });
   }
   const near = nearName(path, signals.keys());
   const source = path.split('.', 1)[0] ?? path;
@@ -77,6 +77,8 @@ export function unknownSignal(
   const expected =
     siblings.length > 0 && siblings.length <= 12 ? `one of ${siblings.join(', ')}` : undefined;
   const hint =
-    siblings.length > 0 ? undefined : 'chaos list signals FILE prints all of this scenario';
-  return new ExpressionError(offset, `there is no signal '${path}'`, { near, expected, hint });
+    siblings.length > 0
+      ? undefined
+      : 'to list the signals of this scenario, run: chaos list signals FILE';
+  return new ExpressionError(offset, `unknown signal '${path}'`, { near, expected, hint });
 }

@@ -33,29 +33,33 @@ export function timeOf(expression: Expression, scope: TimeScope): TimeValue {
     expression.type !== 'binary' ||
     (expression.operator !== '+' && expression.operator !== '-')
   ) {
-    throw new ExpressionError(expression.offset, 'only a duration can be added to a moment', {
-      expected: 'bursts + 20s, bursts.start, 20s',
-    });
+    throw new ExpressionError(
+      expression.offset,
+      'only a duration can be added to a point in time',
+      {
+        expected: 'bursts + 20s, bursts.start, 20s',
+      },
+    );
   }
   const left = timeOf(expression.left, scope);
   const right = timeOf(expression.right, scope);
   if (expression.operator === '-' && right.type !== 'duration') {
     throw new ExpressionError(
       expression.right.offset,
-      'only a duration can be taken from a moment',
+      'only a duration can be subtracted from a point in time',
     );
   }
   if (left.type === 'duration' && right.type === 'duration') {
-    throw new Error('durations alone are folded before');
+    throw new Error('a sum of durations should have been folded already');
   }
   if (left.type !== 'duration' && right.type !== 'duration') {
-    throw new ExpressionError(expression.right.offset, 'two moments cannot be added');
+    throw new ExpressionError(expression.right.offset, 'two points in time cannot be added');
   }
   const sign = expression.operator === '-' ? -1 : 1;
   if (left.type !== 'duration') {
     return { ...left, offsetNs: left.offsetNs + sign * (right.type === 'duration' ? right.ns : 0) };
   }
-  if (right.type === 'duration') throw new Error('unreachable: one side is a moment');
+  if (right.type === 'duration') throw new Error('unreachable: one side is a point in time');
   return { ...right, offsetNs: right.offsetNs + left.ns };
 }
 
@@ -67,7 +71,10 @@ export function durationOf(
   const checked = checkExpressionAs(expression, { signals: new Map(), params }, 'duration');
   const ns = evaluate(checked, () => null);
   if (typeof ns !== 'number' || !Number.isFinite(ns)) {
-    throw new ExpressionError(expression.offset, 'this has no value (a division by zero?)');
+    throw new ExpressionError(
+      expression.offset,
+      'this expression has no value; check for a division by zero',
+    );
   }
   return Math.round(ns);
 }
@@ -90,13 +97,15 @@ function named(
   const cut = path.lastIndexOf('-');
   const hint =
     cut > 0 && spans.has(path.slice(0, cut))
-      ? `a hyphen belongs to a name; a subtraction has spaces: ${path.slice(0, cut)} - ${path.slice(cut + 1)}`
+      ? `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, cut)} - ${path.slice(cut + 1)}`
       : undefined;
   const base = match?.[1] ?? path;
   if (match === null && path.includes('.') && spans.has(path.slice(0, path.indexOf('.')))) {
-    throw new ExpressionError(offset, `'${path}' is no edge`, { expected: '.start or .end' });
+    throw new ExpressionError(offset, `'${path}' is not the start or end of a step`, {
+      expected: '.start or .end',
+    });
   }
-  throw new ExpressionError(offset, `there is no step '${base}'`, {
+  throw new ExpressionError(offset, `unknown step '${base}'`, {
     near: nearName(base, spans),
     hint,
   });

@@ -47,11 +47,11 @@ const foreign: readonly (readonly [string, string])[] = [
   ['<>', "write '!='"],
   ['=', "write '=='"],
   ['!', "write 'not'"],
-  ['?', "there is no 'a ? b : c'; use and, or, not"],
+  ['?', "'a ? b : c' is not supported; use 'and', 'or' and 'not'"],
   ['|', "write 'or'"],
   ['&', "write 'and'"],
-  ['^', 'there are no powers here'],
-  ['%', 'a percent sign belongs to a number: 30%'],
+  ['^', 'exponentiation is not supported'],
+  ['%', 'a percent sign must directly follow a number, as in 30%'],
   // what word processors make of ours
   ['≤', "write '<='"],
   ['≥', "write '>='"],
@@ -92,20 +92,20 @@ function next(source: string, offset: number): Token {
   if (nameStart.test(character)) return name(source, offset);
   if (character === '"' || character === "'") {
     const match = matchAt(text, source, offset);
-    if (match === null) throw new ExpressionError(offset, 'this text has no closing quote');
+    if (match === null) throw new ExpressionError(offset, 'this string has no closing quote');
     const value = match[1] ?? match[2] ?? '';
     return { type: 'string', value, offset, length: match[0].length };
   }
   if (character === '$') {
     const match = matchAt(param, source, offset);
     if (match?.[1] === undefined)
-      throw new ExpressionError(offset, "expected a parameter's name after $");
+      throw new ExpressionError(offset, 'expected a parameter name after $');
     return { type: 'param', value: match[1], offset, length: match[0].length };
   }
   const strange = foreign.find(([sign]) => source.startsWith(sign, offset));
   const symbol = symbols.find((sign) => source.startsWith(sign, offset));
   if (strange !== undefined && (symbol === undefined || strange[0].length > symbol.length)) {
-    throw new ExpressionError(offset, `'${strange[0]}' is not an operator here`, {
+    throw new ExpressionError(offset, `'${strange[0]}' is not a supported operator`, {
       hint: strange[1],
     });
   }
@@ -115,7 +115,7 @@ function next(source: string, offset: number): Token {
     const isSeen = !/[\p{C}\p{Z}]/u.test(character);
     const what = isSeen ? `unexpected '${character}'` : `unexpected invisible character U+${code}`;
     throw new ExpressionError(offset, what, {
-      hint: isSeen ? plainOf(source.slice(offset)) : 'write the text anew',
+      hint: isSeen ? plainOf(source.slice(offset)) : 'retype the expression instead of pasting it',
     });
   }
   return { type: 'symbol', value: symbol, offset, length: symbol.length };
@@ -124,7 +124,7 @@ function next(source: string, offset: number): Token {
 /** What to write for a character that keyboards and word processors put in the place of ours. */
 function plainOf(rest: string): string | undefined {
   const [character = ''] = rest;
-  if ('“”„«»‘’‚'.includes(character)) return 'write straight quotes, or none around a quantity';
+  if ('“”„«»‘’‚'.includes(character)) return 'use straight quotes; a quantity needs no quotes';
   const decimal = /^\.\d+[\w%]*/u.exec(rest)?.[0];
   if (decimal !== undefined) return `write 0${decimal}`;
   if (character === ':') return CLOCK;
@@ -171,7 +171,8 @@ function instance(source: string, open: number): { readonly text: string; readon
   for (;;) {
     const match = matchAt(indexKey, source, end);
     if (match === null) {
-      const hint = 'x["a","b"], or cut[1]; a list after in stands alone: x in [a, b]';
+      const hint =
+        'write an index as x["a","b"] or cut[1]; put a space between \'in\' and its list: x in [a, b]';
       throw new ExpressionError(end, 'expected a quoted name or a number in the brackets', {
         hint,
       });

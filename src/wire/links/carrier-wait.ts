@@ -41,7 +41,7 @@ export class CarrierWait {
       }
       if (without.length > 0 && nowNs < waiting.untilNs) return true;
       const names = without.map(({ spec }) => `${spec.node}:${spec.interface}`);
-      waiting.done(without.length === 0 ? undefined : `no carrier at ${names.join(', ')}`);
+      waiting.done(without.length === 0 ? undefined : `no carrier on ${names.join(', ')}`);
       return false;
     });
   }

@@ -66,7 +66,8 @@ export class RoomInterfaces {
   /** An interface as the report that the engine gets. */
   report(tNs: number, node: string, nsid: number, change: InterfaceChange): RoomReport {
     const state = change.after ?? change.before;
-    if (state === undefined) throw new Error('a change of nothing');
+    if (state === undefined)
+      throw new Error('an interface change has neither an old nor a new state');
     return {
       type: 'link',
       tNs,

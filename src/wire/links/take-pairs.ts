@@ -37,7 +37,7 @@ export function nodeIndexOf({ netnsFd, interface: name }: WireEndSpec): number |
 /** @throws when there is none of that name */
 export function linkOf(socket: NetlinkSocket, name: string, where: string): VethSeen {
   const link = findLink(socket, name);
-  if (link === undefined) throw new Error(`there is no interface '${name}' in ${where}`);
+  if (link === undefined) throw new Error(`interface '${name}' does not exist in ${where}`);
   return link;
 }
 

@@ -49,7 +49,7 @@ export class RoomWires {
 
   get(link: string): Wire {
     const wire = this.#byLink.get(link);
-    if (wire === undefined) throw new Error(`there is no link '${link}' in the room`);
+    if (wire === undefined) throw new Error(`unknown link '${link}'`);
     return wire;
   }
 

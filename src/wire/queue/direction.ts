@@ -214,7 +214,7 @@ export class RoomDirection {
     return requests;
   }
 
-  /** What the kernel says that this direction does: rules, netems, carrier. 'as built' for nothing. */
+  /** What the kernel says that this direction does: rules, netems, carrier. 'no faults' for nothing. */
   readBack(rules: RoomRules, wires: RoomWires): string {
     const wire = wires.get(this.link);
     const enters = entering(wire, this.direction);
@@ -232,7 +232,7 @@ export class RoomDirection {
         ? []
         : [`rate ${String(this.#rateBitPerSec)}bit`]),
     ];
-    return parts.length === 0 ? 'as built' : parts.join('; ');
+    return parts.length === 0 ? 'no faults' : parts.join('; ');
   }
 }
 

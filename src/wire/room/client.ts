@@ -70,7 +70,7 @@ class WorkerRoom implements Room {
       this.#fail(error instanceof Error ? error : new Error(String(error)));
     });
     this.#worker.on('exit', () => {
-      if (!this.#closed) this.#fail(new Error('the room worker ended'));
+      if (!this.#closed) this.#fail(new Error('the worker thread exited unexpectedly'));
     });
     process.on('exit', this.#onProcessExit);
   }
@@ -186,7 +186,7 @@ class WorkerRoom implements Room {
         return;
       case 'failed': {
         const cause = new Error(message.stack);
-        const error = new ChaosError('lab-failed', `wire room: ${message.message}`, { cause });
+        const error = new ChaosError('lab-failed', `link namespace: ${message.message}`, { cause });
         this.#settle(message.call)?.reject(error);
         return;
       }
@@ -203,7 +203,7 @@ class WorkerRoom implements Room {
 
   /** Nothing more will come from the worker. */
   #fail(cause: Error): void {
-    const error = new ChaosError('bug', `wire room: ${cause.message}`, { cause });
+    const error = new ChaosError('bug', `link namespace: ${cause.message}`, { cause });
     this.#failure = error;
     this.#hasNotStarted(error);
     const waiting = [...this.#calls.values()];

@@ -80,7 +80,7 @@ export class RoomRules {
     hook.inForce = wanted;
     if (wanted === null) return [{ from, to: null }];
     const to = usedAgain(hook, wanted);
-    if (to === undefined) throw new Error(`no chain was made for ${from}`);
+    if (to === undefined) throw new Error(`no chain was created for ${from}`);
     return [{ from, to }];
   }
 
