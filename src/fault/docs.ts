@@ -11,53 +11,82 @@ export function faultDocs(): string {
   return [
     '# Faults',
     '',
-    '<!-- Made from the schemas in src/fault (faultDocs); CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts writes it. -->',
+    '<!-- Generated from the schemas in src/fault (faultDocs). To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
     '',
     ...INTRODUCTION,
     '',
     ...markdownTable(
-      ['kind', 'what happens'],
-      kinds.map(({ name, about }) => [`[\`${name}\`](#${name})`, about]),
+      ['fault', 'effect'],
+      kinds.map(({ name, about }) => [`[\`${name}\`](#${name})`, firstSentence(about)]),
     ),
+    '',
+    ...USAGE,
     '',
     ...kinds.flatMap((kind) => [...sectionOf(kind), '']),
     ...COMBINED,
     '',
-    '## Classes of frames',
+    '## Traffic classes',
     '',
-    'What `match:` of `impair` and `protocol:` of `drop` and `refuse` take. A daemon on a port of its own choice is named by its flow:',
-    '`flow: { protocol: udp, destination-port: 5500 }`.',
+    'Use these names in `match:` of `impair`, and in `protocol:` of `drop` and `refuse`. If a daemon uses a non-standard port,',
+    'select its traffic with a flow instead: `flow: { protocol: udp, destination-port: 5500 }`.',
     '',
     ...markdownTable(
-      ['class', 'frames'],
+      ['class', 'matches'],
       Object.entries(FRAME_CLASSES).map(([name, { about }]) => [`\`${name}\``, about]),
     ),
     '',
   ].join('\n');
 }
 
+function firstSentence(text: string): string {
+  return text.split(/(?<=\.) /u)[0] ?? text;
+}
+
 const INTRODUCTION = [
-  'A fault is the key of a step in `timeline:`. Where it acts is said by `link:` (both ends, both ways), `end:` (one end),',
-  '`toward:` (one way, to a node, group or end) and, with `end:` only, `direction: in|out`; for faults in nodes by `node:` (a',
-  'node, a group, a selector, or a list). How long it lasts is said by the step (`for:`, `until:`, `flap:`). At the end of a',
-  'fault on wires nothing is undone by hand: the wires are brought to what the faults that are left want. What a fault does in',
-  'a node is written to `undo.ndjson` in the run directory before it is done, and undone from there, last first, whatever',
-  'became of the run; what cannot be undone makes the run inconclusive, and in a lab that lives on not clean (exit code 3). Every',
-  'quantity may be a parameter, `$name`.',
+  'To inject a fault, add it to a step in `timeline:`. This step drops all packets on the link `dci` for 10 seconds:',
+  '',
+  '```yaml',
+  'timeline:',
+  '  - { id: outage, at: 5s, for: 10s, black-hole: { link: dci } }',
+  '```',
+];
+
+const USAGE = [
+  '## Target, duration and cleanup',
+  '',
+  'These keys select the target of a fault:',
+  '',
+  '| key | target |',
+  '|---|---|',
+  '| `link` | both ends of a link, in both directions |',
+  '| `end` | one end of a link |',
+  '| `toward` | only the direction toward a node, a group or a link end |',
+  '| `direction` | only with `end`: `in` or `out` |',
+  '| `node` | for node faults: a node, a group, a selector, or a list of them |',
+  '',
+  'The step sets the duration with `for:`, `until:` or `flap:`. Any quantity can be a scenario parameter, written as `$name`.',
+  '',
+  'When a link fault ends, chaos reconfigures the link for the faults that are still active.',
+  '',
+  'Before a node fault changes anything, chaos records the change in `undo.ndjson` in the run directory. It undoes the changes in',
+  'reverse order, even if the run fails or is interrupted. If a change cannot be undone, the run is inconclusive. If the lab keeps',
+  'running after the run, chaos also reports that cleanup failed (exit code 3).',
 ];
 
 const COMBINED = [
-  '## Several at once',
+  '## Combining faults',
   '',
-  '| what | together |',
+  'Several faults can be active on the same link at the same time.',
+  '',
+  '| fault or parameter | combined effect |',
   '|---|---|',
-  '| `black-hole`, `carrier-loss` | until the last of them ends |',
-  '| loss, `drop`, `refuse` | one after the other, each counted for itself: losses combine as independent |',
-  '| `delay`, `jitter` | delays add; jitters add as independent random variables |',
-  '| `duplicate`, `corrupt` | as independent; a frame is copied at most once |',
-  '| `rate`, `limit` | the smallest |',
-  '| `loss: {gemodel}`, `loss: {state}`, `reorder`, `slot` | one at a time for the same frames: more are refused before anything starts |',
-  '| `match:` | a frame of several classes gets what all of them want; at most four classes per direction |',
+  '| `black-hole`, `carrier-loss` | The link stays down until the last fault ends. |',
+  '| `loss`, `drop`, `refuse` | They apply in sequence, as independent losses. Each fault has its own counters. |',
+  '| `delay`, `jitter` | Delays add up. Jitter values combine as independent random variables. |',
+  '| `duplicate`, `corrupt` | The probabilities combine independently. A packet is duplicated at most once. |',
+  '| `rate`, `limit` | The smallest value applies. |',
+  '| `loss: {gemodel}`, `loss: {state}`, `reorder`, `slot` | Only one loss model, one `reorder` and one `slot` can apply to the same packets at a time. Otherwise the scenario is rejected before the lab starts. |',
+  '| `match:` | A packet that matches several classes gets the impairments of all of them. The limit is four classes per direction. |',
 ];
 
 function sectionOf(kind: FaultKind<unknown>): readonly string[] {
@@ -72,38 +101,38 @@ function sectionOf(kind: FaultKind<unknown>): readonly string[] {
     '',
     ...parameterTable(kind.schema),
     '',
-    `Where it acts: ${kind.acts === 'wire' ? 'on the wire, unseen by the nodes.' : 'in the node.'} ${measuredBy(kind)}`,
-    '',
-    `How its effect is known: ${kind.knownBy}.`,
+    `- **Applied:** ${kind.acts === 'wire' ? 'on the link, outside the nodes.' : 'inside the node.'}`,
+    `- **Verification:** ${kind.knownBy}.`,
+    ...measuredBy(kind),
   ];
 }
 
 /** What the counters of its example are compared with. */
-function measuredBy(kind: FaultKind<unknown>): string {
+function measuredBy(kind: FaultKind<unknown>): readonly string[] {
   const example = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   const own = Object.entries(example[kind.name] ?? {}).filter(
     ([key]) => kind.saysWhere === true || !TARGET_KEYS.includes(key),
   );
   const doses = kind.asks?.(kind.schema.parse(Object.fromEntries(own))) ?? [];
-  if (doses.length === 0) return 'Measured (as in the example): read back after the act.';
+  if (doses.length === 0) return [];
   const texts = doses.map(({ quantity }) => DOSE_TEXT[quantity]);
-  return `Measured (as in the example): ${texts.join('; ')}.`;
+  return [`- **Measured for this example:** ${texts.join('; ')}.`];
 }
 
 const TARGET_KEYS: readonly string[] = ['link', 'end', 'node', 'toward', 'direction'];
 
 const DOSE_TEXT: Readonly<Record<AskedDose['quantity'], string>> = {
-  cut: 'frames that met it, all of which it dropped',
-  carrier: 'the state of the wire’s end, and the frames that were flushed',
-  loss: 'frames of the class that met it, and those that it dropped',
-  duplicate: 'frames that met it, and those that it copied',
+  cut: 'the number of packets that reached the fault, all of which are dropped',
+  carrier: 'the state of the link end, and the number of packets flushed from the link',
+  loss: 'the number of matching packets, and how many of them were dropped',
+  duplicate: 'the number of packets that reached the fault, and how many of them were duplicated',
   delay:
-    'time stamps of frames where they enter the wire and where they leave it, of a sample; the mean, with its interval',
-  jitter: 'the spread of the same',
-  rate: 'the distance of frames that had to wait for each other, of a sample',
-  sent: 'frames that it sent a second; of them those that the wire took',
-  refused: 'packets that it took and that may be answered, and the answers that were sent',
-  joined: 'frames that were delivered at the second port',
+    'the mean delay with its confidence interval, from timestamps of sampled packets as they enter and leave the link',
+  jitter: 'the variation of that delay',
+  rate: 'the spacing between sampled packets that were queued behind each other',
+  sent: 'the number of frames sent per second, and how many of them the link accepted',
+  refused: 'the number of dropped packets that can be answered, and the number of replies sent',
+  joined: 'the number of frames delivered to the second port',
   impair:
-    'frames that passed netem, and those that its loss model dropped; the rest is read back from the kernel',
+    'the number of packets that passed netem, and how many its loss model dropped (other settings are read back from the kernel)',
 };

@@ -14,7 +14,7 @@ type Started = Omit<NodeFaultContext, Told> & Partial<Pick<NodeFaultContext, Tol
 /** Inject a fault that acts in nodes: see InjectNodeFault. */
 export async function startNodeFault(context: Started): Promise<string> {
   const inject = await loadNodeFault(context.fault.kind);
-  if (inject === undefined) throw new Error(`${context.fault.kind} does not act in a node`);
+  if (inject === undefined) throw new Error(`${context.fault.kind} is not a node fault`);
   context.signal.throwIfAborted();
   return inject({ heeded: () => undefined, notBack: () => undefined, ...context });
 }

@@ -11,12 +11,17 @@ export function observerDocs(topology: Topology): string {
   return [
     '# Observers',
     '',
-    '<!-- Made from the schemas in src/observe (observerDocs); CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts writes it. -->',
+    '<!-- Generated from the schemas in src/observe (observerDocs). To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
     '',
-    'An observer watches a protocol and sends nothing. It stands under `observe:` by a name of yours, with which its signals',
-    'begin. Signals are what `ready`, `when`, `measure` and `expect` ask about; before an observer has heard anything they are',
-    'unknown, which is never good. A margin smaller than the resolution of a signal is inconclusive. `chaos list signals FILE`',
-    'shows those of a scenario.',
+    'An observer monitors a protocol without sending traffic. Add observers under `observe:`, and give each one a name:',
+    '',
+    '```yaml',
+    'observe:',
+    '  gw: { vrrp: { group: 51 } }',
+    '```',
+    '',
+    'The signals of an observer start with its name, as in `gw.masters`. Use signals in `ready`, `when`, `measure` and `expect`.',
+    'A signal is unknown until the observer has data, and an unknown value never satisfies a condition.',
     '',
     ...watchSections(observerKinds, topology),
   ].join('\n');
@@ -27,10 +32,15 @@ export function watchSections(
   kinds: Readonly<Record<string, WatchKind<unknown>>>,
   topology: Topology,
 ): readonly string[] {
-  return Object.values(kinds).flatMap((kind) => [
+  const all = Object.values(kinds);
+  const overview = markdownTable(
+    ['kind', 'description'],
+    all.map(({ name, about }) => [`[\`${name}\`](#${name})`, sentence(about)]),
+  );
+  const sections = all.flatMap((kind) => [
     `## \`${kind.name}\``,
     '',
-    `${kind.about[0]?.toUpperCase() ?? ''}${kind.about.slice(1)}.`,
+    sentence(kind.about),
     '',
     '```yaml',
     kind.example,
@@ -38,10 +48,10 @@ export function watchSections(
     '',
     ...parameterTable(kind.schema),
     '',
-    'Signals of the example, of those that there are several of the first:',
+    'Signals of this example:',
     '',
     ...markdownTable(
-      ['signal', 'value', 'better', 'resolution', 'what it says'],
+      ['signal', 'value', 'better', 'resolution', 'description'],
       signalsOf(kind, topology).map((signal) => [
         `\`${signal.path}\``,
         valueOf(signal),
@@ -52,6 +62,20 @@ export function watchSections(
     ),
     '',
   ]);
+  return [...overview, '', ...SIGNAL_TABLES, '', ...sections];
+}
+
+const SIGNAL_TABLES = [
+  '## How to read the signal tables',
+  '',
+  '- Each table lists the signals of the example above it. If a signal exists for several nodes, links or ports, the table shows only',
+  '  the first. Run `chaos list signals FILE` to list all signals of your scenario.',
+  '- **better** is the preferred value or direction. chaos uses it to tell a regression from an improvement.',
+  '- **resolution** is the time resolution of the signal. If a check passes or fails by a smaller margin, it is inconclusive.',
+];
+
+function sentence(text: string): string {
+  return `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}.`;
 }
 
 function betterText(direction: Direction | undefined, { valueType }: SignalSpec): string {
@@ -86,7 +110,7 @@ function signalsOf(kind: WatchKind<unknown>, topology: Topology): readonly Signa
 }
 
 function valueOf({ valueType, unit, states, format }: SignalSpec): string {
-  if (format !== undefined) return format === 'free-text' ? 'any text' : format.about;
+  if (format !== undefined) return format === 'free-text' ? 'any string' : format.about;
   if (states !== undefined) return states.map((state) => `\`${state}\``).join(' ');
   if (valueType === 'boolean') return '`true` `false`';
   return unit === '' ? valueType : `${valueType}, ${unit}`;

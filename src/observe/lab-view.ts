@@ -70,7 +70,7 @@ export function refuseLinks(
     if (found.length === 1) return undefined;
     const ids = links.map(({ id }) => id);
     if (found.length === 0) return notInLab('link', name, links.flatMap(linkNames), ids);
-    const message = `'${name}' is ambiguous: ${String(found.length)} links`;
+    const message = `'${name}' is ambiguous: it matches ${String(found.length)} links`;
     return { message, expected: `one of ${found.map(bothEnds).join(', ')}` };
   });
 }

@@ -7,6 +7,6 @@ import type { ChainEvent, ChainLog } from './chain.ts';
 export function neighborChain(log: ChainLog, relation: string, up: string): readonly ChainEvent[] {
   return log.changes('state', ({ keys: [node, neighbor], from, to }) => {
     if (from === up) return `${node} lost its ${relation} with ${neighbor}`;
-    return to === up ? `${node} had its ${relation} with ${neighbor} up` : undefined;
+    return to === up ? `${node} established its ${relation} with ${neighbor}` : undefined;
   });
 }

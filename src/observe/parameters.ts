@@ -12,16 +12,11 @@ export const DEFAULT_POLL_NS = 1_000_000_000;
 export function poll(whom: string): z.ZodType<number> {
   return duration({ min: 100_000_000, max: 60_000_000_000 })
     .default(DEFAULT_POLL_NS)
-    .describe(`how often each ${whom} is asked: 100ms to 60s (default 1s)`);
+    .describe(`polling interval for each ${whom}, 100ms to 60s (default 1s)`);
 }
 
 /** 10, or "100.10" in quotes: without them YAML reads a number, which has lost its last zero. */
 export const vlan: z.ZodType<string> = z.union([
-  z
-    .string()
-    .regex(
-      /^\d{1,4}\.\d{1,4}$/,
-      'expected a VLAN id such as 10, or "100.10" for one within another',
-    ),
+  z.string().regex(/^\d{1,4}\.\d{1,4}$/, 'expected a VLAN ID such as 10, or "100.10" for QinQ'),
   count({ min: 0, max: 4094 }).transform(String),
 ]);

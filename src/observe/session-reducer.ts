@@ -168,11 +168,11 @@ export class SessionReducer<Row extends Session> {
   /** What keeps the lab from being complete, for people. */
   missing(): readonly string[] {
     return [...this.#routers].flatMap(([node, { isKnown, byPeer }]) => {
-      if (!isKnown) return [`${node} gives no answer`];
+      if (!isKnown) return [`${node} does not respond`];
       return [...byPeer].flatMap(([peer, rows]) =>
         rows
           .filter((row) => !this.#isUp(row))
-          .map(({ name, state }) => `${node} has ${peer ?? name} in state ${state}`),
+          .map(({ name, state }) => `${node}: neighbor ${peer ?? name} is in state ${state}`),
       );
     });
   }
@@ -219,7 +219,7 @@ export class SessionReducer<Row extends Session> {
       const last = router.lastPeers.get(row.name) ?? '';
       if (!this.#isUp(row) && candidates.includes(last)) return last;
       for (const candidate of candidates) ambiguous.add(candidate);
-      reason ??= `the neighbour '${row.name}' of ${node} could be ${candidates.join(' or ')}`;
+      reason ??= `neighbor '${row.name}' of ${node} could be ${candidates.join(' or ')}`;
       return undefined;
     });
     router.ambiguous = ambiguous;

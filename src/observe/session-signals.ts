@@ -21,14 +21,14 @@ export function pairSignals(
       path: instance(`${id}.state`, from, to),
       valueType: 'state',
       states,
-      about: `state of the ${noun} with ${to} as ${from} sees it`,
+      about: `state of the ${noun} with ${to}, as ${from} reports it`,
     },
     {
       ...LOGGED,
       path: instance(`${id}.flaps`, from, to),
       valueType: 'count',
       unit: 'flaps',
-      about: `how often ${from} has lost its ${noun} with ${to}, since the lab was ready`,
+      about: `number of times that ${from} lost its ${noun} with ${to}, since the lab was ready`,
     },
   ];
 }

@@ -32,7 +32,7 @@ export function targetAddress(lab: StartedLab, ends: ProbeEnds): SocketAddress {
   if (chosen !== undefined) return inNode(lab, ends.from, hostOf(chosen));
   const missing = asked === undefined ? 'IP' : asked === 'ipv4' ? 'IPv4' : 'IPv6';
   throw new ChaosError('lab-failed', `node '${ends.to}' has no ${missing} address to send to`, {
-    hint: `give it one in the lab file, or give the probe an 'address:'`,
+    hint: `add an address to the node in the lab file, or set 'address' in the probe`,
   });
 }
 
@@ -47,9 +47,13 @@ function inNode(lab: StartedLab, node: string, text: string): SocketAddress {
   const links = withSocket(lab.node(node), (socket) => socket.dump(dumpLinks(), decodeLink));
   const found = links.find(({ name }) => name === zone);
   if (found !== undefined) return socketAddress(address, found.index);
-  throw new ChaosError('lab-failed', `node '${node}' has no interface '${zone}', as in ${text}`, {
-    hint: `it has ${links.map(({ name }) => name).join(', ')}`,
-  });
+  throw new ChaosError(
+    'lab-failed',
+    `node '${node}' has no interface '${zone}' (used in ${text})`,
+    {
+      hint: `its interfaces are ${links.map(({ name }) => name).join(', ')}`,
+    },
+  );
 }
 
 function has(addresses: readonly AddressText[], family: IpFamily): boolean {

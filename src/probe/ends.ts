@@ -36,16 +36,16 @@ export const address: z.ZodType<string> = z
 export const endsShape: {
   readonly [K in keyof Required<ProbeEnds>]: z.ZodType<ProbeEnds[K]>;
 } = {
-  from: z.string().describe('the node that sends'),
-  to: z.string().describe('the node that answers, or an IP address'),
-  address: address.optional().describe('which address of that node, where it has several'),
+  from: z.string().describe('source node'),
+  to: z.string().describe('destination node or IP address'),
+  address: address.optional().describe('destination address, if the destination node has several'),
   family: z
     .enum(['ipv4', 'ipv6'])
     .optional()
-    .describe('of a node that has addresses of both (default: IPv4 where there is one)'),
+    .describe('address family, if the destination node has both (default: IPv4 if available)'),
   source: address
     .optional()
-    .describe('the address to send from, of a loopback say (default: what the route gives)'),
+    .describe('source address, such as a loopback address (default: selected by the route)'),
 };
 
 export function refuseEnds(ends: ProbeEnds, topology: Topology): Refusal | undefined {
@@ -56,7 +56,7 @@ export function refuseEnds(ends: ProbeEnds, topology: Topology): Refusal | undef
   if (unknown !== undefined) return unknown;
   if (from === to) return { message: `'from' and 'to' are both '${from}'`, path: ['to'] };
   if (isAddress(to) && own !== undefined) {
-    return { message: `'to' is an address already; leave 'address' out`, path: ['address'] };
+    return { message: `'to' is already an address; remove 'address'`, path: ['address'] };
   }
   const addresses = { ...(isAddress(to) ? { to } : { address: own }), source };
   const given = Object.entries(addresses).flatMap(([key, text]) =>
@@ -64,17 +64,17 @@ export function refuseEnds(ends: ProbeEnds, topology: Topology): Refusal | undef
   );
   const other = given.find((each) => family !== undefined && each.family !== family);
   if (other !== undefined) {
-    return { message: `'${other.text}' is no ${String(family)} address`, path: other.path };
+    return { message: `'${other.text}' is not an ${String(family)} address`, path: other.path };
   }
   const [first, second] = given;
   if (first !== undefined && second !== undefined && first.family !== second.family) {
-    const message = `'${second.text}' is ${second.family} and ${first.text} is ${first.family}: no packet is both`;
+    const message = `'${second.text}' is ${second.family} but ${first.text} is ${first.family}; use the same address family`;
     return { message, path: second.path };
   }
   const bare = given.find(({ text }) => needsZone(text));
   return (
     bare && {
-      message: `'${bare.text}' is on every link; say on which interface of ${from}: ${bare.text}%eth1`,
+      message: `'${bare.text}' is a link-local address; add an interface of ${from}, for example ${bare.text}%eth1`,
       path: bare.path,
     }
   );
@@ -97,7 +97,7 @@ export function shownFlow(id: string, { from, to }: ProbeEnds): readonly ShownSi
     {
       signal: `${id}.ok`,
       at: { type: 'flow', from, to },
-      as: { true: { say: 'served', look: 'good' }, false: { say: 'not served', look: 'bad' } },
+      as: { true: { say: 'reachable', look: 'good' }, false: { say: 'unreachable', look: 'bad' } },
     },
   ];
 }

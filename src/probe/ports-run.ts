@@ -29,9 +29,9 @@ export function onFreePort<T>(
   }
   throw new ChaosError(
     'lab-failed',
-    `a probe needs port ${ports[0]!} of ${node}, which is in use`,
+    `a probe needs port ${ports[0]!} on ${node}, but the port is in use`,
     {
-      hint: 'give the probe another port',
+      hint: 'set a different port in the probe',
     },
   );
 }

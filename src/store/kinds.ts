@@ -3,19 +3,19 @@ import type { Store } from './store.ts';
 /** Every store that the probe `ledger` writes to. */
 
 export const etcd: Store = {
-  about: 'etcd, by the HTTP gateway of its API v3',
+  about: 'etcd, through the HTTP gateway of the v3 API',
   port: 2379,
   load: async () => (await import('./etcd-run.ts')).etcd,
 };
 
 export const mariadb: Store = {
-  about: 'MariaDB or MySQL, as their superuser root',
+  about: 'MariaDB or MySQL, as the user root',
   port: 3306,
   load: async () => (await import('./mariadb-run.ts')).mariadb,
 };
 
 export const postgres: Store = {
-  about: 'PostgreSQL, as its superuser postgres',
+  about: 'PostgreSQL, as the user postgres',
   port: 5432,
   load: async () => (await import('./postgres-run.ts')).postgres,
 };

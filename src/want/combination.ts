@@ -18,15 +18,15 @@ const ONE_AT_A_TIME: readonly {
   {
     asks: ({ gemodel, fourState }) => gemodel !== undefined || fourState !== undefined,
     message:
-      'only one loss model (gemodel, state) at a time can be in force for the same frames; a plain ratio and bursts do combine',
+      'only one loss model (gemodel or state) can be active for the same packets at a time; random loss and burst loss can be combined',
   },
   {
     asks: ({ reorderRatio }) => reorderRatio !== undefined,
-    message: 'only one reorder at a time can be in force for the same frames',
+    message: "only one 'reorder' can be active for the same packets at a time",
   },
   {
     asks: ({ slotMaxNs }) => slotMaxNs !== undefined,
-    message: 'only one slot at a time can be in force for the same frames',
+    message: "only one 'slot' can be active for the same packets at a time",
   },
 ];
 
@@ -55,7 +55,7 @@ export function refuseCombination(wants: readonly WireWant[]): Refusal | undefin
     const faults = [...own.values()];
     if (faults.length > MAX_CLASSES) {
       return {
-        message: `at most ${MAX_CLASSES} classes of frames can be impaired on one direction of a link at a time`,
+        message: `at most ${MAX_CLASSES} traffic classes can be impaired in one direction of a link at a time`,
         faults: [faults[0] ?? '', faults[MAX_CLASSES] ?? ''],
       };
     }

@@ -58,7 +58,8 @@ function remembered(wants: readonly WireWant[]): DirectionState {
 
 function composeDirection(wants: readonly WireWant[]): DirectionState {
   const [first] = wants;
-  if (first === undefined) throw new Error('a direction without wants');
+  if (first === undefined)
+    throw new Error('cannot compose the state of a link direction from an empty list');
   const impairs = wants.filter((want) => want.kind === 'impair');
   const drops: DropRule[] = wants.filter((want) => want.kind === 'drop').map(dropRule);
   const duplicates: DropRule[] = [];

@@ -18,11 +18,11 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, heede
     const node = lab.node(endpoint.slice(0, at));
     const name = endpoint.slice(at + 1);
     const link = findLink(node, name);
-    if (link === undefined) throw new Error(`${endpoint} does not exist (any more)`);
+    if (link === undefined) throw new Error(`interface ${endpoint} does not exist`);
     const { index, adminUp: wasUp } = link;
     if (!wasUp) alreadyDown.push(endpoint);
     await undo.step({
-      about: `${endpoint}: raise it`,
+      about: `${endpoint}: bring the interface up`,
       act: () => {
         withSocket(node, (socket) => {
           socket.request([setLinkUp(index, false, endpoint)]);

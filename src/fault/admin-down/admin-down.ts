@@ -10,11 +10,11 @@ export const adminDown: NodeFaultKind<Record<string, never>> = {
   on: 'ends',
   takes: 'end',
   about:
-    'The interface is shut down in the node, as by an operator: its routes go (and IPv6 addresses), and the far end loses carrier.',
+    'Shuts down an interface in the node, like `ip link set down`. The interface loses its routes and IPv6 addresses, and the other end of the link loses carrier.',
   schema,
   takesCarrier: true,
   example: 'admin-down: { end: "leaf1:eth1" }',
-  knownBy: 'the interface is read back at the start and at the end of the fault',
+  knownBy: 'chaos reads the interface state at the start and at the end of the fault',
   describe: () => 'interface shut down in the node',
   load: async () => (await import('./admin-down-run.ts')).injectAdminDown,
 };

@@ -19,9 +19,10 @@ export const injectBgpReset: InjectNodeFault = inEachNode(async (node, context) 
     throw new Error(`${node.name} has no BGP neighbor${isAll ? '' : ` ${neighbor}`}`);
   }
   const sessions = named.filter(({ isEstablished }) => isEstablished);
-  if (sessions.length === 0) throw new Error(`${node.name}: no session was up to be reset`);
+  if (sessions.length === 0)
+    throw new Error(`${node.name} has no established BGP session to reset`);
   await context.undo.step({
-    about: `${node.name}: nothing is undone: sessions come back by themselves`,
+    about: `${node.name}: nothing to undo (the sessions reconnect automatically)`,
     act: () => daemon.reset(sessions, isAll),
     undo: { do: 'nothing' },
   });

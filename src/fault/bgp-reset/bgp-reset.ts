@@ -8,10 +8,10 @@ export interface BgpResetParams {
 const schema: z.ZodType<BgpResetParams> = z.strictObject({
   neighbor: z
     .string()
-    .regex(/^(\*|[0-9a-fA-F.:]+)$/u, "an address, or '*'")
+    .regex(/^(\*|[0-9a-fA-F.:]+)$/u, "expected an IP address or '*'")
     .default('*')
     .describe(
-      'the address of one neighbor; by default all neighbors in all VRFs, including dynamic ones',
+      'address of the neighbor to reset (default: all neighbors in all VRFs, including dynamic neighbors)',
     ),
 });
 
@@ -20,11 +20,11 @@ export const bgpReset: NodeFaultKind<BgpResetParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'BGP sessions of FRR (clear bgp) or BIRD (restart) are reset, once, when the fault begins: a Cease to the neighbor, routes gone, and the session comes back by itself.',
+    'Resets BGP sessions once, at the start of the fault. chaos runs `clear bgp` in FRR or `restart` in BIRD. The neighbor receives a Cease notification, the routes are removed, and the session reconnects automatically.',
   schema,
   example: 'bgp-reset: { node: r1, neighbor: 10.0.12.2 }',
   knownBy:
-    'the daemon must report that every established session went down; if none was established, the run is inconclusive',
+    'the daemon must report that every established session went down. If no session was established, the run is inconclusive',
   describe: ({ neighbor }) => (neighbor === '*' ? 'all sessions' : `the session with ${neighbor}`),
   services: () => [['bgpd', 'bird']],
   load: async () => (await import('./bgp-reset-run.ts')).injectBgpReset,

@@ -7,11 +7,12 @@ const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 export const blackHole: WireFaultKind<Record<string, never>> = {
   name: 'black-hole',
   acts: 'wire',
-  about: 'Every frame vanishes on the wire while both ends keep their carrier: nobody is told.',
+  about:
+    'Silently drops every packet on a link. Both ends keep carrier, so the nodes get no link-down event.',
   schema,
   example: 'black-hole: { link: dci, toward: west }',
-  knownBy: 'the frames that it took are counted',
-  describe: () => 'every frame vanishes, carrier stays',
+  knownBy: 'chaos counts the dropped packets',
+  describe: () => 'all packets dropped, carrier stays up',
   asks: () => [{ quantity: 'cut' }],
   wants: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
 };

@@ -8,11 +8,12 @@ export const carrierLoss: WireFaultKind<Record<string, never>> = {
   name: 'carrier-loss',
   acts: 'wire',
   about:
-    'As a pulled cable: the ends that it acts on see no carrier, and nothing passes there. With end: one side only.',
+    'Removes carrier from a link, like a pulled cable. No traffic passes the affected ends. Use `end` to remove carrier on one side only.',
   schema,
   takesCarrier: true,
   example: 'carrier-loss: { link: dci }',
-  knownBy: 'the far end of the wire is down; a node has no say in its carrier',
+  knownBy:
+    'chaos takes the peer interface down outside the node, so the node cannot keep its carrier',
   describe: () => 'no carrier',
   asks: () => [{ quantity: 'carrier' }],
   wants: (_, { link, direction }, fault) => [{ kind: 'carrier', link, direction, fault }],

@@ -13,14 +13,14 @@ export const injectClockSkew: InjectNodeFault = inEachNode(async (node, context)
   const { fault, undo, signal, heeded } = context;
   const { service, ahead, behind } = fault.params as ClockSkewParams;
   const [process] = mainProcesses(node, { service });
-  if (process === undefined) throw new Error(`${node.name}: ${service} does not run`);
+  if (process === undefined) throw new Error(`${node.name}: ${service} is not running`);
   const loaded = readFileSync(`/proc/${process.pid}/maps`, 'utf8').includes(skewLibrary());
   if (!loaded) throw new Error(`${node.name}: ${service} was started without libfaketime`);
   const path = nodePath(node, skewFile(service));
   let wasRead: (() => boolean) | undefined;
   const seconds = ((ahead ?? 0) - (behind ?? 0)) / 1e9;
   await undo.step({
-    about: `${node.name}: ${service}: the right time`,
+    about: `${node.name}: restore the clock of ${service}`,
     act: async () => {
       writeFileSync(path, `${seconds < 0 ? '' : '+'}${seconds}`);
       // The daemon may run as any user.
@@ -36,11 +36,13 @@ export const injectClockSkew: InjectNodeFault = inEachNode(async (node, context)
       made: [],
       // a file that is gone leaves it with what it knows
       meanwhile: { text: '+0', ms: SKEW_TAKES_MS },
-      shown: `${node.name}: ${service}: the right time`,
+      shown: `${node.name}: the clock of ${service} is restored`,
     },
   });
   heeded(() =>
-    wasRead?.() === false ? `${service} of ${node.name} never looked at its clock` : undefined,
+    wasRead?.() === false
+      ? `${service} on ${node.name} did not read the clock during the fault`
+      : undefined,
   );
-  return `${node.name}: ${processName(process)} is told ${seconds < 0 ? '' : '+'}${seconds} s by libfaketime`;
+  return `${node.name}: libfaketime shifts the clock of ${processName(process)} by ${seconds < 0 ? '' : '+'}${seconds} s`;
 });

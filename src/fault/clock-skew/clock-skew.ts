@@ -9,9 +9,9 @@ export interface ClockSkewParams {
 }
 
 const schema: z.ZodType<ClockSkewParams> = z.strictObject({
-  service: z.string().describe('a daemon of the node: keepalived, bgpd'),
-  ahead: duration({ min: 1e6 }).optional().describe('its clock shows so much more'),
-  behind: duration({ min: 1e6 }).optional().describe('its clock shows so much less'),
+  service: z.string().describe('name of the daemon, such as `keepalived` or `bgpd`'),
+  ahead: duration({ min: 1e6 }).optional().describe('how far to move the clock forward'),
+  behind: duration({ min: 1e6 }).optional().describe('how far to move the clock back'),
 });
 
 /** How old what libfaketime knows of the file may be: reading it at every look at the clock slows a daemon down tenfold. */
@@ -27,29 +27,29 @@ export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'The wall clock of a daemon is wrong (libfaketime, loaded into it when the lab starts, so that nothing is restarted); it jumps there and back, within a second. The monotonic clock, which timers use, stays right.',
+    'Shifts the wall clock of one daemon. The clock jumps within one second of the start of the fault, and jumps back at the end. The monotonic clock, which timers use, does not change. chaos preloads libfaketime when the lab starts, so the daemon is not restarted.',
   schema,
   example: 'clock-skew: { node: r1, service: keepalived, ahead: 1h }',
-  knownBy: 'a daemon that never looks at its clock: inconclusive',
+  knownBy: 'if the daemon does not read the clock during the fault, the run is inconclusive',
   describe: ({ service, ahead, behind }) =>
     `${service} is ${formatQuantity({ dimension: 'duration', value: ahead ?? behind ?? 0 })} ${ahead === undefined ? 'behind' : 'ahead'}`,
   refuse({ service, ahead, behind }) {
     if (service === 'etcd') {
       const message =
-        "the clock of etcd can't be skewed: programs in Go ask the kernel for the time, not the C library";
+        'cannot skew the clock of etcd: Go programs get the time directly from the kernel and bypass libfaketime';
       return { message, path: ['service'] };
     }
     return (ahead === undefined) === (behind === undefined)
-      ? { message: 'needs one of ahead, behind' }
+      ? { message: "clock-skew needs exactly one of 'ahead' and 'behind'" }
       : undefined;
   },
   services: ({ service }) => [service],
   refuseWhere: ({ service }, { clock, driver }) => {
     if (driver === 'attach') {
-      return 'cannot be had of a daemon that runs already: libfaketime is loaded when it starts';
+      return 'is not supported, because libfaketime cannot be loaded into a daemon that is already running';
     }
     return service === 'bgpd' && clock === 'warp'
-      ? 'of bgpd cannot be had in the warp clock: its threads spin under libfaketime, and lab time hardly passes (--clock real)'
+      ? 'is not supported for bgpd with the warp clock: bgpd busy-waits under libfaketime, so lab time almost stops. Use --clock real'
       : undefined;
   },
   environmentOf: (params, service) => (params.service === service ? skewEnvironment(service) : {}),

@@ -76,7 +76,7 @@ async function pushFile(node: StartedNode, context: NodeFaultContext): Promise<s
   let wasRead: (() => boolean) | undefined;
   let now = '';
   await context.undo.step({
-    about: `${node.name}: ${before === null ? 'remove' : 'give back'} ${file}`,
+    about: `${node.name}: ${before === null ? 'remove' : 'restore'} ${file}`,
     act: () => {
       mkdirSync(dirname(path), { recursive: true });
       // what exists keeps its owner and its mode
@@ -99,8 +99,10 @@ async function pushFile(node: StartedNode, context: NodeFaultContext): Promise<s
     context.heeded(() => {
       if (wasRead?.() !== false) return undefined;
       const how =
-        reload === undefined ? 'reload: DAEMON tells one to' : `${reload} does not by SIGHUP`;
-      return `nobody in ${node.name} read ${file} meanwhile (${how})`;
+        reload === undefined
+          ? "set 'reload' to the daemon that should read it"
+          : `${reload} does not reread it on SIGHUP`;
+      return `no process in ${node.name} read ${file} during the fault (${how})`;
     });
   }
   return `${node.name}: ${file} ${now}, was ${digestText(before)}`;

@@ -15,34 +15,44 @@ const schema: z.ZodType<ConfigParams> = z.strictObject({
   file: pathInNode
     .optional()
     .describe(
-      'a file of the node that gets another content, and its own again when the fault ends',
+      'path of the file to replace in the node; the original is restored when the fault ends',
     ),
-  text: z.string().optional().describe('its whole content'),
-  reload: z.string().optional().describe('a daemon that is told to read it (SIGHUP), both times'),
+  text: z.string().optional().describe('complete new content of `file`'),
+  reload: z
+    .string()
+    .optional()
+    .describe(
+      'daemon that receives SIGHUP after `file` is replaced, and again after it is restored',
+    ),
   vtysh: z
     .array(z.string())
     .min(1)
     .optional()
     .describe(
-      'instead of a file: lines for FRR, as after `configure terminal`; where one is refused, none stays',
+      'FRR commands to run after `configure terminal`, as an alternative to `file`; if FRR rejects one command, all are reverted',
     ),
-  undo: z.array(z.string()).min(1).optional().describe('with vtysh: the lines that undo them'),
+  undo: z
+    .array(z.string())
+    .min(1)
+    .optional()
+    .describe('FRR commands that revert the `vtysh` commands; required with `vtysh`'),
 });
 
 function refuse({ file, text, reload, vtysh, undo }: ConfigParams): Refusal | undefined {
   if ((file === undefined) === (vtysh === undefined)) {
-    return { message: 'needs a file with its text, or vtysh lines' };
+    return { message: "config needs either 'file' with 'text', or 'vtysh' with 'undo'" };
   }
   if (file !== undefined) {
-    if (text === undefined) return { message: "does not say the file's text" };
-    const message = "'undo' goes with vtysh: a file gets its own content again";
+    if (text === undefined) return { message: "'file' needs 'text', the new content of the file" };
+    const message = "'undo' applies only to 'vtysh'; a file is restored automatically";
     return undo === undefined ? undefined : { message, path: ['undo'] };
   }
-  if (undo === undefined) return { message: 'vtysh lines need the lines that undo them (undo)' };
+  if (undo === undefined)
+    return { message: "'vtysh' needs 'undo', the commands that revert the change" };
   return text === undefined && reload === undefined
     ? undefined
     : {
-        message: "'text' and 'reload' go with a file",
+        message: "'text' and 'reload' apply only to 'file'",
         path: [text === undefined ? 'reload' : 'text'],
       };
 }
@@ -52,14 +62,15 @@ export const config: NodeFaultKind<ConfigParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'The node gets another configuration: a file, or lines for FRR. When the fault ends it has its own again: the file byte for byte; the running configuration of FRR is compared with what it was.',
+    'Changes the configuration of a node by replacing a file or by running FRR commands. When the fault ends, chaos restores the file byte for byte, or runs the `undo` commands and checks that the running configuration matches the original.',
   schema,
   example: `config:
   node: r1
   vtysh: [interface eth1, ip ospf cost 1000]
   undo: [interface eth1, no ip ospf cost]`,
-  knownBy: 'FRR shows what changed; a file that nobody in the node reads: inconclusive',
-  describe: ({ file, vtysh = [] }) => (file === undefined ? vtysh.join(' / ') : `another ${file}`),
+  knownBy:
+    'with `vtysh`, the running configuration must change. With `file`, a process in the node must read the file; otherwise the run is inconclusive',
+  describe: ({ file, vtysh = [] }) => (file === undefined ? vtysh.join(' / ') : `replace ${file}`),
   refuse,
   services: ({ reload, vtysh }) => [
     ...(reload === undefined ? [] : [reload]),

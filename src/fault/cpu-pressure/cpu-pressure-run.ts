@@ -15,14 +15,14 @@ export const injectCpuPressure: InjectNodeFault = inEachNode(async (node, { faul
   const freezer = makeFreezer(`cpu-${node.name}-${first.pid}`, processes);
   const slices = new Slices(freezer, share, period, now);
   await undo.step({
-    about: `${node.name}: let ${processes.length} processes run all the time`,
+    about: `${node.name}: stop throttling ${processes.length} processes`,
     act: () => slices.start(),
     undo: freezer.undo,
     letGo: () => slices.stop(),
     tell: () =>
-      `${node.name}: stood still for ${slices.percent.toFixed(1)} % of the time, in ${slices.count} periods`,
+      `${node.name}: throttled for ${slices.percent.toFixed(1)} % of the time, in ${slices.count} periods`,
   });
-  return `${node.name}: ${processes.length} processes run in slices (${freezer.how})`;
+  return `${node.name}: ${processes.length} processes are throttled (${freezer.how})`;
 });
 
 /** Frozen for the first part of each period, at absolute times, so that slices do not drift. */

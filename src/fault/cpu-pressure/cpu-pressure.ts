@@ -12,11 +12,13 @@ const schema: z.ZodType<CpuPressureParams> = z.strictObject({
   service: z
     .string()
     .optional()
-    .describe('one daemon of the node; all of its processes by default'),
-  share: ratio({ min: 0.01, max: 0.99 }).describe('of each period in which they may run'),
+    .describe('name of the daemon to throttle (default: all processes of the node)'),
+  share: ratio({ min: 0.01, max: 0.99 }).describe(
+    'percentage of each period in which the processes may run',
+  ),
   period: duration({ min: 10e6, max: 10e9 })
     .default(100e6)
-    .describe('as of a CFS quota (default 100ms)'),
+    .describe('length of one period, as in a CFS quota (default 100ms)'),
 });
 
 export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
@@ -24,16 +26,16 @@ export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'The processes of a node get the processor for a share of each period only, and stand still for the rest of it, as under a quota (cpu.max) that is used up. In the warp clock, where computing takes no time, too.',
+    'Throttles the processes of a node. They run for a percentage of each period and are frozen for the rest, as under an exhausted `cpu.max` quota. This also works with the warp clock, where computation takes no lab time.',
   schema,
   example: 'cpu-pressure: { node: r1, share: 10% }',
-  knownBy: 'the time without the processor is measured',
+  knownBy: 'chaos measures how long the processes were frozen',
   describe: ({ service, share, period }) => {
     const [part, of] = [
       formatQuantity({ dimension: 'ratio', value: share }),
       formatQuantity({ dimension: 'duration', value: period }),
     ];
-    return `${service ?? 'all processes'}: ${part} of each ${of}`;
+    return `${service ?? 'all processes'}: throttled to ${part} of each ${of}`;
   },
   services: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./cpu-pressure-run.ts')).injectCpuPressure,

@@ -31,7 +31,7 @@ export const injectDiskFull: InjectNodeFault = inEachNode(async (node, { fault, 
   const wholeBytes = before.blocks * before.bsize;
   const bytes = usedBytes + Math.ceil(free / PAGE_BYTES) * PAGE_BYTES;
   await undo.step({
-    about: `${node.name}: ${path} has ${wholeBytes} bytes`,
+    about: `${node.name}: restore the size of ${path} to ${wholeBytes} bytes`,
     act: () => volume.resize(Math.max(bytes, PAGE_BYTES)),
     undo: { do: 'size', node: markOf(node), path, bytes: wholeBytes, ...volume.place },
   });
@@ -70,8 +70,10 @@ function volumeOf(node: StartedNode, path: string): Volume {
     };
   }
   if (mount.type !== 'overlay' || typeof node.memoryFd !== 'number') {
-    const other = `tmpfs: { ${path}: size=64m } in the lab file gives the node one of its own`;
-    throw new Error(`${node.name}: ${path} is on ${mount.type}, one with other nodes'; ${other}`);
+    const other = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
+    throw new Error(
+      `${node.name}: cannot fill ${path}, because its filesystem (${mount.type}) is shared with other nodes; ${other}`,
+    );
   }
   const at = `/proc/self/fd/${node.memoryFd}`;
   return {
@@ -92,11 +94,11 @@ interface Mount {
 /** The mount that a path of the node is on: the last of those with the longest prefix, proc(5) mountinfo. */
 function mountAt({ initPid, name }: StartedNode, path: string): Mount {
   if (initPid === null) {
-    const own = `tmpfs: { ${path}: size=64m } in the lab file gives it some`;
-    throw new Error(`${name} has no files of its own; ${own}`);
+    const own = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
+    throw new Error(`${name} has no private filesystem; ${own}`);
   }
   if (!existsSync(pathInRoot(`/proc/${initPid}/root`, path))) {
-    throw new Error(`${name}: there is no ${path}`);
+    throw new Error(`${name}: ${path} does not exist`);
   }
   const lines = readFileSync(`/proc/${initPid}/mountinfo`, 'utf8').trimEnd().split('\n');
   const mounts = lines.map((line): Mount => {

@@ -10,10 +10,12 @@ export interface DiskFullParams {
 }
 
 const schema: z.ZodType<DiskFullParams> = z.strictObject({
-  path: pathInNode.describe('a directory of the node; all that is on the same file system is hit'),
+  path: pathInNode.describe(
+    'a directory in the node; the fault affects the whole filesystem that contains it',
+  ),
   free: size({ min: 0 })
     .default(0)
-    .describe('what is left, rounded up to whole pages (default 0B)'),
+    .describe('free space to leave, rounded up to whole pages (default 0B)'),
 });
 
 export const diskFull: NodeFaultKind<DiskFullParams> = {
@@ -21,15 +23,15 @@ export const diskFull: NodeFaultKind<DiskFullParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    "A file system of the node is full (ENOSPC): it is made as small as what is in it. Private directories of a node are in memory, so nothing of the machine's disk is used up; of a container those are /run, /tmp and what `tmpfs` of the lab file gives it.",
+    'Makes a filesystem of a node full, so that writes fail with ENOSPC. chaos shrinks the filesystem to the size of its content. The private directories of a node are in memory, so the fault uses no disk space on the host. In a container, you can fill `/run`, `/tmp` and the `tmpfs` mounts from the lab file.',
   schema,
   example: 'disk-full: { node: r1, path: /run }',
-  knownBy: 'the free space is read back; whether anybody wanted to write is not seen',
+  knownBy: 'chaos reads back the free space. It does not detect whether a process tried to write',
   describe: ({ path, free }) =>
-    `${path} full${free === 0 ? '' : ` but for ${formatQuantity({ dimension: 'size', value: free })}`}`,
+    `${path} full${free === 0 ? '' : ` except for ${formatQuantity({ dimension: 'size', value: free })}`}`,
   refuseWhere: (_params, { driver }) =>
     driver === 'attach'
-      ? "cannot be had of a lab that runs already: its containers' file systems are one with all others'"
+      ? 'is not supported, because the containers of an existing lab share one filesystem'
       : undefined,
   load: async () => (await import('./disk-full-run.ts')).injectDiskFull,
 };

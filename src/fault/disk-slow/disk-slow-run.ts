@@ -18,20 +18,20 @@ export const injectDiskSlow: InjectNodeFault = inEachNode(async (node, context) 
   const processes = processTrees(node, target);
   let tracer: Tracer | undefined;
   await context.undo.step({
-    about: `${node.name}: let go of ${processes.map(processName).join(', ')}`,
+    about: `${node.name}: detach strace from ${processes.map(processName).join(', ')}`,
     act: async () => {
       tracer = new Tracer(processes, Math.round(delay / 1e3));
       await tracer.attached(context.signal);
     },
     undo: { do: 'untrace', processes: processes.map(processMark) },
     letGo: () => tracer?.end(),
-    tell: () => `${node.name}: ${tracer?.calls ?? 0} sync calls were held up`,
+    tell: () => `${node.name}: ${tracer?.calls ?? 0} sync calls were delayed`,
   });
   context.heeded(() => {
     if (tracer?.calls !== 0) return undefined;
-    return `${processText(target)} of ${node.name} never waited for the disk (${TRACED_CALLS.replaceAll(',', ', ')})`;
+    return `${processText(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
   });
-  return `${node.name}: strace holds up the sync calls of ${processes.map(processName).join(', ')}`;
+  return `${node.name}: strace delays the sync calls of ${processes.map(processName).join(', ')}`;
 });
 
 /** strace(1): of the engine's own pid namespace, so that it is no process of the node. */
@@ -73,7 +73,7 @@ class Tracer {
     ) {
       const { exitCode } = this.#child;
       if (exitCode !== null || waitedMs >= ATTACHED_WITHIN_MS) {
-        throw new Error(`strace does not attach: ${this.#said.trim()}`);
+        throw new Error(`strace failed to attach: ${this.#said.trim()}`);
       }
       await wait(LOOK_EVERY_MS, undefined, { signal });
     }

@@ -11,7 +11,7 @@ export interface DiskSlowParams extends ProcessTarget {
 const schema: z.ZodType<DiskSlowParams> = z.strictObject({
   ...processKeys,
   delay: duration({ min: 1e6, max: 60e9 }).describe(
-    'added to each fsync, fdatasync, sync_file_range, msync and sync',
+    'delay added to each `fsync`, `fdatasync`, `sync_file_range`, `msync` and `sync` call',
   ),
 });
 
@@ -20,10 +20,10 @@ export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'What a daemon writes takes long to reach the disk: each of its sync calls is held up (by strace, which it can see as its tracer). Its plain reads and writes, which the page cache answers, are not.',
+    'Simulates a slow disk by delaying the sync calls of a daemon. Ordinary reads and writes use the page cache and are not delayed. chaos uses strace, so the daemon can see that it is traced.',
   schema,
   example: 'disk-slow: { node: db1, process: etcd, delay: 50ms }',
-  knownBy: 'the calls that were held up are counted; none: inconclusive',
+  knownBy: 'chaos counts the delayed calls. If there were none, the run is inconclusive',
   describe: (params) =>
     `${processText(params)}: sync calls take ${formatQuantity({ dimension: 'duration', value: params.delay })} longer`,
   refuse: refuseProcessTarget,

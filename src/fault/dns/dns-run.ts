@@ -71,7 +71,7 @@ export const injectDns: InjectNodeFault = inEachNode(
         }
       },
       tell: () =>
-        `${node.name}: ${proxy.changed} of ${proxy.queries} queries were answered otherwise`,
+        `${node.name}: the fault changed the answer to ${proxy.changed} of ${proxy.queries} queries`,
     });
     heeded(async () => {
       if (proxy.changed === 0) await proxy.awaitReplies(VERIFY_MS);
@@ -79,11 +79,10 @@ export const injectDns: InjectNodeFault = inEachNode(
       if (proxy.queries > 0 && proxy.replies === 0) {
         return `the name server of ${node.name} did not answer at ${params.resolver}:${DNS_PORT}; set 'resolver' to an address that it listens on`;
       }
-      if (proxy.hits > 0)
-        return `no answer of ${node.name} was seen to differ from its real answer`;
-      return `no other node asked ${node.name} for ${params.name ?? 'a name'} by UDP`;
+      if (proxy.hits > 0) return `no answer from ${node.name} differed from the real answer`;
+      return `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}`;
     });
-    return `${node.name}: queries go to port ${port}, and from there to ${params.resolver}`;
+    return `${node.name}: queries are redirected to a proxy on port ${port}, which forwards them to ${params.resolver}`;
   },
 );
 

@@ -19,7 +19,9 @@ export interface DropParams {
 const schema: z.ZodType<DropParams> = z
   .strictObject({
     ...frameClassKeys,
-    ratio: ratio().default(1).describe('of the frames of the class, each for itself'),
+    ratio: ratio()
+      .default(1)
+      .describe('probability that a matching packet is dropped (default 100%)'),
   })
   .transform((given): DropParams => ({ match: frameClassOf(given), ratio: given.ratio }));
 
@@ -27,9 +29,11 @@ function refuse({ match, ratio: share }: DropParams): Refusal | undefined {
   if (!isEveryFrame(match)) return refuseFrameClass(match);
   const instead =
     share === 1
-      ? 'to drop all of them write black-hole'
-      : 'to lose some of all write impair: {loss: 30%}';
-  return { message: `names no frames (protocol, flow, larger-than, connections); ${instead}` };
+      ? 'to drop all packets, use black-hole'
+      : 'to drop a percentage of all packets, use impair: {loss: 30%}';
+  return {
+    message: `drop needs a filter (protocol, flow, larger-than or connections); ${instead}`,
+  };
 }
 
 export const drop: WireFaultKind<DropParams> = {
@@ -37,11 +41,11 @@ export const drop: WireFaultKind<DropParams> = {
   acts: 'wire',
   ofClass: ({ match }) => !isEveryFrame(match),
   about:
-    'Frames of a class vanish on the wire, all of them or a share; everything else passes. An MTU hole is larger-than.',
+    'Silently drops all or some of the packets that match a filter. Other traffic passes. Use `larger-than` to simulate an MTU black hole.',
   schema,
   example: 'drop: { link: dci, protocol: vrrp, ratio: 30% }',
   knownBy:
-    'the frames that it took are counted; none of its class: inconclusive, unless senders kept below `larger-than`',
+    'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
   describe({ match, ratio: share }) {
     const part = share === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: share })} of `;
     return `drop ${part}${describeFrameClass(match)}`;

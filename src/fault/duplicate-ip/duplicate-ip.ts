@@ -17,11 +17,13 @@ const schema: z.ZodType<DuplicateIpParams> = z
   .strictObject({
     address: z
       .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
-      .describe('that somebody else has'),
-    mac: senderMac().default(ROGUE_MAC).describe(`of the second host (default ${ROGUE_MAC})`),
+      .describe('IP address to claim, which belongs to another host'),
+    mac: senderMac()
+      .default(ROGUE_MAC)
+      .describe(`MAC address of the rogue host (default ${ROGUE_MAC})`),
     every: duration({ min: 1e6 })
       .default(1e9)
-      .describe('time from one announcement to the next (default 1s)'),
+      .describe('interval between announcements (default 1s)'),
   })
   .transform(({ address, mac, every }) => ({
     address,
@@ -34,14 +36,15 @@ export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   name: 'duplicate-ip',
   acts: 'wire',
   about:
-    'Somebody else announces an IP address, by gratuitous ARP (a request and a reply each time) or a neighbour advertisement of IPv6: what is sent to the address goes astray.',
+    'Simulates a rogue host that claims an IP address, so that traffic for the address goes to the wrong MAC address. For IPv4, each announcement is a gratuitous ARP request and reply. For IPv6, it is a neighbor advertisement.',
   schema,
   example: 'duplicate-ip: { link: dci, toward: sw-b, address: 10.0.0.1, every: 1s }',
-  knownBy: 'an ARP cache of a node has the wrong address',
-  describe: ({ address, mac, everyNs }) => `${address} is at ${mac}, said ${everyText(everyNs)}`,
+  knownBy: 'the rogue MAC address must appear in the ARP or neighbor cache of a node',
+  describe: ({ address, mac, everyNs }) =>
+    `${address} is at ${mac}, announced ${everyText(everyNs)}`,
   heeded: {
     ignored:
-      'nobody believed it: no other node has the address in its ARP cache, or its entry is fixed',
+      'no node accepted the announcement: no other node has the address in its ARP cache, or the entry is static',
     load: async () => (await import('./duplicate-ip-run.ts')).lookInCaches,
   },
   asks: (params) => sentDose(params.everyNs / framesOf(params).length),

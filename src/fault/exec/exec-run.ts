@@ -8,7 +8,7 @@ export const injectExec: InjectNodeFault = inEachNode(async (node, context) => {
   const { argv, undo, rc } = context.fault.params as ExecParams;
   let said = '';
   await context.undo.step({
-    about: `${node.name}: ${undo.length === 0 ? 'nothing is undone' : undo.join(' ')}`,
+    about: `${node.name}: ${undo.length === 0 ? 'nothing to undo' : undo.join(' ')}`,
     act: async () => {
       said = shownOutput(await mustRun(node, argv, rc, context.signal));
     },

@@ -9,11 +9,13 @@ export interface ExecParams {
 }
 
 const schema: z.ZodType<ExecParams> = z.strictObject({
-  argv: commandLine().describe('the command and its arguments; no shell'),
+  argv: commandLine().describe('command and arguments, run without a shell'),
   undo: commandWords.describe(
-    'the command that undoes it, run when the fault ends; [] says that nothing is to be',
+    'command to run when the fault ends; use `[]` if there is nothing to undo',
   ),
-  rc: count({ min: 0, max: 255 }).default(0).describe('the exit code that both must end with'),
+  rc: count({ min: 0, max: 255 })
+    .default(0)
+    .describe('expected exit code of both commands (default 0)'),
 });
 
 export const exec: NodeFaultKind<ExecParams> = {
@@ -21,13 +23,13 @@ export const exec: NodeFaultKind<ExecParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'A command runs in the node when the fault begins, and the one that undoes it when it ends. For what no other kind does.',
+    'Runs a command in a node when the fault starts, and an undo command when it ends. Use it when no other fault fits.',
   schema,
   example: `exec:
   node: r1
   argv: [ip, link, set, eth1, mtu, '600']
   undo: [ip, link, set, eth1, mtu, '1500']`,
-  knownBy: 'the exit code; what the command changes is not seen',
+  knownBy: 'chaos checks the exit code. It does not verify what the command changed',
   describe: ({ argv }) => argv.join(' '),
   load: async () => (await import('./exec-run.ts')).injectExec,
 };

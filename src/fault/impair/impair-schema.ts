@@ -26,9 +26,9 @@ const slot = textOrMap(
   z
     .strictObject({
       min: duration().describe('shortest time between slots'),
-      max: duration({ min: 1 }).describe('longest'),
+      max: duration({ min: 1 }).describe('longest time between slots'),
     })
-    .refine(({ min, max }) => min <= max, 'min is larger than max'),
+    .refine(({ min, max }) => min <= max, "'min' is larger than 'max'"),
 );
 
 const refused = (reason: string): z.ZodType<undefined> =>
@@ -44,47 +44,55 @@ const keys = z.strictObject({
   profile: z
     .enum(Object.keys(profiles))
     .optional()
-    .describe(
-      'figures of others by name (chaos list profiles); what stands beside it replaces them',
-    ),
+    .describe('named preset (see `chaos list profiles`); other keys override its values'),
   trace: traceSchema
     .optional()
     .describe(
-      'a CSV of time, delay, jitter, loss, rate (any of them, with units in the header), from the moment that the fault comes into force',
+      'CSV file with a time column and any of delay, jitter, loss and rate, with units in the header; time 0 is the start of the fault',
     ),
-  match: matchSchema.optional().describe('only frames of this class; the others pass untouched'),
-  delay: duration({ max: 3600e9 }).optional().describe('added to each frame, one way'),
+  match: matchSchema
+    .optional()
+    .describe('impair only the packets that match this traffic class or filter'),
+  delay: duration({ max: 3600e9 }).optional().describe('one-way delay added to each packet'),
   jitter: duration({ max: MAX_JITTER_NS })
     .optional()
-    .describe('spread of the delay; frames stay in order, so under load the mean rises'),
+    .describe('variation of the delay; packets stay in order, so the mean delay rises under load'),
   distribution: z
     .enum(['uniform', 'normal', 'pareto', 'paretonormal'])
     .optional()
     .describe(
-      'of the jitter; uniform (the default): delay ± jitter; the others as in tc-netem(8), cut at 4 jitters',
+      'jitter distribution. `uniform` (default) gives delay ± jitter. The others follow tc-netem(8) and are truncated at 4 times the jitter',
     ),
   loss: lossSchema
     .optional()
-    .describe('a share (each frame for itself), or {burst}, {gemodel} or {state}'),
-  duplicate: ratio().optional().describe('share of frames that arrive twice'),
+    .describe(
+      'percentage of packets to drop at random, or a loss model: `burst`, `gemodel` or `state`',
+    ),
+  duplicate: ratio().optional().describe('percentage of packets to duplicate'),
   corrupt: ratio()
     .optional()
-    .describe('share of frames with one bit flipped; checksums make most of them losses'),
-  reorder: ratio().optional().describe('share of frames that skip the delay and overtake others'),
+    .describe(
+      'percentage of packets with one flipped bit; most of them fail a checksum and are lost',
+    ),
+  reorder: ratio()
+    .optional()
+    .describe('percentage of packets that skip the delay and overtake other packets'),
   gap: count({ min: 1 })
     .optional()
-    .describe('of reorder: only every n-th frame may overtake (1: any)'),
+    .describe('with `reorder`: only every nth packet can be reordered (1 means any packet)'),
   rate: bitRate({ min: 1e3 })
     .optional()
-    .describe('upper limit of the bit rate; without match it is the link that gets slower'),
+    .describe('bandwidth limit; without `match`, it lowers the rate of the link itself'),
   limit: count({ min: 1 })
     .optional()
-    .describe('length of the queue of the link in frames; what does not fit is lost'),
+    .describe('queue length of the link, in packets; packets that do not fit are dropped'),
   slot: slot
     .optional()
-    .describe('frames are handed over in slots, {min, max} apart, as on Wi-Fi or DOCSIS'),
+    .describe(
+      'deliver packets in time slots, as on Wi-Fi or DOCSIS; the time between slots, or a range `{min, max}`',
+    ),
   correlation: refused(
-    "netem's delay correlation has no effect (90% asked, 0.6% measured: it takes the low bits of its correlated number); leave it out",
+    'delay correlation is not supported, because it has no effect in netem (90% configured, 0.6% measured: netem uses only the low bits of its correlated random number); remove this key',
   ),
   'loss-correlation': refused(LOSS_CORRELATION_REFUSED),
 });
@@ -99,7 +107,7 @@ export const impairSchema: z.ZodType<ImpairParams> = keys
   })
   .transform((given, context): ImpairParams => {
     if (!asksForAnything(given)) {
-      const message = "'impair' asks for nothing; give delay, loss, rate or another";
+      const message = "'impair' has no effect; set delay, loss, rate or another impairment";
       context.addIssue({ code: 'custom', message });
     }
     return {
@@ -120,19 +128,25 @@ function refusals(given: Keys): readonly (readonly [key: string, message: string
   const { delay = 0, jitter = 0 } = given;
   if (given.trace !== undefined) found.push(...besideTrace(given));
   if (jitter > delay) {
-    found.push(['jitter', 'is larger than the delay: no frame can arrive before it was sent']);
+    found.push([
+      'jitter',
+      "is larger than 'delay', so a packet would have to arrive before it was sent",
+    ]);
   }
   if (given.distribution !== undefined && jitter === 0 && given.trace === undefined) {
-    found.push(['distribution', 'is the distribution of the jitter, and there is none']);
+    found.push(['distribution', "applies to 'jitter', which is not set"]);
   }
   if (given.reorder !== undefined && delay === 0) {
-    found.push(['reorder', 'needs a delay: what overtakes is what skips it']);
+    found.push(['reorder', "needs 'delay', because packets are reordered by skipping the delay"]);
   }
   if (given.gap !== undefined && given.reorder === undefined) {
-    found.push(['gap', 'is a part of reorder, which is not given']);
+    found.push(['gap', "applies to 'reorder', which is not set"]);
   }
   if (given.limit !== undefined && given.match !== undefined) {
-    found.push(['limit', 'is the queue of the link: it cannot be that of one class of frames']);
+    found.push([
+      'limit',
+      "cannot be combined with 'match', because it sets the queue length of the whole link",
+    ]);
   }
   return found;
 }
@@ -142,7 +156,7 @@ function besideTrace(given: Keys): readonly [string, string][] {
   const goesAlong = ['trace', 'match', 'distribution'];
   return Object.entries(given)
     .filter(([key, value]) => value !== undefined && !goesAlong.includes(key))
-    .map(([key]) => [key, 'does not go beside a trace; write a second impair under `faults:`']);
+    .map(([key]) => [key, "cannot be combined with 'trace'; add a second impair under `faults:`"]);
 }
 
 function impairmentOf(given: Keys): ImpairParams['impairment'] {

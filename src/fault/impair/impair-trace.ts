@@ -27,7 +27,7 @@ export function withTrace(
   for (const { line, column, ...refusal } of problems) found.refuse({ line, column }, refusal);
   if (problems.length > 0) return undefined;
   if (params.impairment.distribution !== undefined && rows[0]?.jitterNs === undefined) {
-    const message = `is the distribution of the jitter, and ${trace.file} has none`;
+    const message = `'distribution' applies to jitter, but ${trace.file} has no jitter column`;
     return { message, path: ['distribution'] };
   }
   const file = trace.file.split('/').at(-1) ?? trace.file;

@@ -18,7 +18,7 @@ export const impair: WireFaultKind<ImpairParams> = {
   acts: 'wire',
   ofClass: ({ match }) => !isEveryFrame(match),
   about:
-    'Frames pass, but badly: late, unevenly, some of them lost, twice, damaged, out of order, or too slowly.',
+    'Degrades a link with delay, jitter, loss, duplication, corruption, reordering or a bandwidth limit.',
   schema: impairSchema,
   unfold,
   example: `impair:
@@ -26,7 +26,7 @@ export const impair: WireFaultKind<ImpairParams> = {
   delay: 20ms
   jitter: 5ms
   loss: { burst: { mean: 30%, length: 200ms } }`,
-  knownBy: 'losses are counted, delays and rates measured on the frames that pass anyway',
+  knownBy: 'chaos counts lost packets, and measures delay and rate on the existing traffic',
   describe,
   asks,
   inLab: (params, lab) =>
@@ -35,8 +35,8 @@ export const impair: WireFaultKind<ImpairParams> = {
     ns: trace === undefined ? Infinity : longestTraceNs(trace),
     hint: (lasts) =>
       trace?.atEnd === 'loop'
-        ? `so many edges take longer rows, or a shorter step than ${lasts}`
-        : 'say what comes after the last row: trace: {file: ..., at-end: hold} or at-end: loop',
+        ? `the trace would change the link too many times; use longer rows, or a step shorter than ${lasts}`
+        : 'set what happens after the last row: trace: {file: ..., at-end: hold} or at-end: loop',
   }),
   wants: (params, direction, fault) =>
     params.trace === undefined
@@ -62,7 +62,7 @@ function unfold(written: Readonly<Record<string, unknown>>): Unfolded | Refusal 
   if (found !== undefined) return { written: { ...found.impair, ...written } };
   const names = Object.keys(profiles);
   return {
-    message: `there is no profile '${profile}'`,
+    message: `unknown profile '${profile}'`,
     path: ['profile'],
     near: nearName(profile, names),
     expected: `one of ${names.join(', ')}`,
@@ -159,7 +159,7 @@ function describe({ match, loss, profile, trace, impairment }: ImpairParams): st
   }
   if (rateBitPerSec !== undefined) parts.push(`rate ${show('bit-rate', rateBitPerSec)}`);
   if (trace !== undefined) parts.push(describeTrace(trace));
-  if (limitPackets !== undefined) parts.push(`queue of ${limitPackets} frames`);
+  if (limitPackets !== undefined) parts.push(`queue of ${limitPackets} packets`);
   if (slotMinNs !== undefined && slotMaxNs !== undefined) {
     const same = slotMinNs === slotMaxNs;
     parts.push(

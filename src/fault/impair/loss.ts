@@ -17,44 +17,44 @@ export type Loss =
 
 /** Measured: `loss 10% 90%` loses none of 5000 frames, `30% 75%` 3.2 %, `60% 50%` 70.5 %. */
 export const LOSS_CORRELATION_REFUSED =
-  "netem's loss correlation does not do what it says (10% at 90% correlation loses nothing); write loss: {burst: {mean: 10%, length: 200ms}}";
+  'loss correlation is not supported, because netem does not produce the configured loss with it (10% at 90% correlation drops nothing); use loss: {burst: {mean: 10%, length: 200ms}}';
 
 const burst = z
   .strictObject({
-    mean: ratio().describe('share of the time that is lost'),
+    mean: ratio().describe('percentage of the time spent in bursts'),
     length: duration({ min: 1e6 }).describe('mean length of a burst'),
   })
   .describe(
-    'bursts in time: everything is lost while one lasts. Seeded, and the same whatever the traffic is',
+    'time-based burst loss: all packets are dropped during a burst. The bursts depend on the seed, not on the traffic',
   );
 
 const gemodel = z
   .strictObject({
-    p: ratio().describe('from good to bad'),
-    r: ratio().describe('from bad to good'),
-    'loss-bad': ratio().default(1).describe('share lost in the bad state (default 100%)'),
-    'loss-good': ratio().default(0).describe('share lost in the good state (default 0%)'),
+    p: ratio().describe('probability of moving from the good state to the bad state'),
+    r: ratio().describe('probability of moving from the bad state to the good state'),
+    'loss-bad': ratio().default(1).describe('loss in the bad state (default 100%)'),
+    'loss-good': ratio().default(0).describe('loss in the good state (default 0%)'),
   })
-  .refine(({ p, r }) => p + r > 0, 'p and r are both 0%: the chain never moves')
+  .refine(({ p, r }) => p + r > 0, 'p and r are both 0%, so the model never changes state')
   .describe(
-    'Gilbert-Elliott of tc-netem(8): the chain steps once per frame, so its time depends on the traffic',
+    'Gilbert-Elliott model of tc-netem(8). It advances once per packet, so the burst duration depends on the traffic',
   );
 
 const fourState = z
   .strictObject({
-    p13: ratio().describe('from good to a burst of loss'),
-    p31: ratio().describe('from a burst of loss back to good'),
-    p32: ratio().describe('from lost to received within a burst'),
-    p23: ratio().describe('from received to lost within a burst'),
-    p14: ratio().describe('one frame lost alone'),
+    p13: ratio().describe('probability that a loss burst starts'),
+    p31: ratio().describe('probability that a loss burst ends'),
+    p32: ratio().describe('probability of moving from lost to received within a burst'),
+    p23: ratio().describe('probability of moving from received to lost within a burst'),
+    p14: ratio().describe('probability of an isolated loss'),
   })
   .refine(({ p31, p32 }) => p32 + p31 <= 1, 'p31 + p32 is more than 100%')
   .refine(({ p13, p14 }) => p13 + p14 <= 1, 'p13 + p14 is more than 100%')
   .refine(
     ({ p13, p31, p32, p23 }) => p13 === 0 || p31 > 0 || (p32 > 0 && p23 > 0),
-    'with p31 at 0% a burst of loss never ends; then p32 and p23 must lead out of it and back',
+    'with p31 at 0%, a loss burst never ends; set p31 above 0%, or set both p32 and p23 above 0%',
   )
-  .describe('the 4-state Markov chain of tc-netem(8), once per frame');
+  .describe('4-state Markov model of tc-netem(8), which advances once per packet');
 
 const models = z
   .strictObject({
@@ -75,7 +75,10 @@ const models = z
   .transform((given, context): Loss => {
     const chosen = [given.burst, given.gemodel, given.state].filter((each) => each !== undefined);
     if (chosen.length !== 1) {
-      context.addIssue({ code: 'custom', message: 'give exactly one of burst, gemodel, state' });
+      context.addIssue({
+        code: 'custom',
+        message: "'loss' needs exactly one of 'burst', 'gemodel' and 'state'",
+      });
       return z.NEVER;
     }
     if (given.burst !== undefined) {

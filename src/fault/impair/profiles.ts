@@ -9,15 +9,16 @@ export interface Profile {
 
 export const profiles: Readonly<Record<string, Profile>> = {
   'satellite-geo': {
-    about: 'a hop over a geostationary satellite: a round trip of 600 ms',
+    about: 'geostationary satellite link with a 600 ms round-trip time',
     source:
-      'G. Huston, "Testing LEO and GEO satellite services in Australia", APNIC blog, May 2022: at least 477 ms of a round trip are light, around 600 ms are seen',
+      'G. Huston, "Testing LEO and GEO satellite services in Australia", APNIC blog, May 2022: propagation takes at least 477 ms per round trip, and about 600 ms is measured',
     impair: { delay: '300ms' },
   },
   'lte-moving': {
-    about: 'LTE in a vehicle: some delay, much jitter, and 50 ms of silence at each handover',
+    about:
+      'LTE in a moving vehicle: moderate delay, high jitter, and a 50 ms outage at each handover',
     source:
-      'delay, jitter, rate: preset "4G" of Loadero (wiki.loadero.com, network conditions). 50 ms of silence at a handover, one in ten seconds, are an assumption: ITU-R M.2134 allows 27.5 ms within a frequency (as 4G Americas quotes its table of handover interruption times)',
+      'delay, jitter and rate are from the Loadero preset "4G" (wiki.loadero.com, network conditions). The 50 ms handover outage every 10 s is an assumption; ITU-R M.2134 allows 27.5 ms for an intra-frequency handover (as quoted by 4G Americas)',
     impair: {
       delay: '45ms',
       jitter: '15ms',
@@ -27,20 +28,21 @@ export const profiles: Readonly<Record<string, Profile>> = {
     },
   },
   hspa: {
-    about: 'third-generation mobile',
+    about: '3G mobile network (HSPA)',
     source:
-      'preset "3.5G/HSDPA" of Loadero (wiki.loadero.com, network conditions), its slower direction',
+      'the slower direction of the Loadero preset "3.5G/HSDPA" (wiki.loadero.com, network conditions)',
     impair: { delay: '150ms', jitter: '10ms', rate: '10mbit', loss: '0.5%' },
   },
   edge: {
-    about: 'second-generation mobile',
-    source: 'preset "Edge" of Loadero (wiki.loadero.com, network conditions), its slower direction',
+    about: '2G mobile network (EDGE)',
+    source:
+      'the slower direction of the Loadero preset "Edge" (wiki.loadero.com, network conditions)',
     impair: { delay: '650ms', jitter: '100ms', rate: '200kbit', loss: '1%' },
   },
   'flaky-dci': {
-    about: 'a link between two sites that is flaky but not down: bursts of loss',
+    about: 'data center interconnect that is flaky but not down, with burst loss',
     source:
-      'the situation: P. Welcher, "Data Center L2 Interconnect and Failover". The figures are an assumption, those of this project\'s flaky-wan scenario',
+      'the situation is described in P. Welcher, "Data Center L2 Interconnect and Failover". The values are an assumption, taken from the bundled flaky-wan scenario',
     impair: {
       delay: '20ms',
       jitter: '5ms',
@@ -48,15 +50,15 @@ export const profiles: Readonly<Record<string, Profile>> = {
     },
   },
   'sfp-dying': {
-    about: 'an optical link of which every ten millionth bit is wrong: frames fail their checksum',
+    about: 'failing optical link: one bit in ten million is wrong, so frames fail their checksum',
     source:
-      'a bit error ratio of 1e-7 (assumed; IEEE 802.3 asks for 1e-12: R. Seifert on the list of its 10G study group, May 1999, of 1000BASE-X; H. Frazier on that of its HSSG, August 2006, of clauses 58.3.2 and 58.4.2) over frames of 1518 bytes. Steady and independent of the load: D. Zhuo et al., "Understanding and Mitigating Packet Corruption in Data Center Networks", SIGCOMM 2017',
+      'an assumed bit error ratio of 1e-7, with 1518-byte frames. IEEE 802.3 requires 1e-12 (R. Seifert on 1000BASE-X, 10G study group mailing list, May 1999; H. Frazier on clauses 58.3.2 and 58.4.2, HSSG mailing list, August 2006). The loss is steady and independent of load, as in D. Zhuo et al., "Understanding and Mitigating Packet Corruption in Data Center Networks", SIGCOMM 2017',
     impair: { loss: '0.12%' },
   },
   'congested-wan': {
-    about: 'a slow uplink with a long queue: 600 ms when it is full, then loss',
+    about: 'slow uplink with bufferbloat: 600 ms of delay when the queue is full, then loss',
     source:
-      'queues at the edge of hundreds of milliseconds up to seconds: K. Nichols, V. Jacobson, "Controlling Queue Delay", ACM Queue, May 2012, of two measurement studies. 600 ms and 1 Mbit/s are an assumption: 50 frames of 1514 bytes then are 606 ms',
+      'K. Nichols and V. Jacobson, "Controlling Queue Delay", ACM Queue, May 2012, cite two studies that measured edge queues of hundreds of milliseconds up to seconds. 600 ms and 1 Mbit/s are assumptions: 50 frames of 1514 bytes take 606 ms at that rate',
     impair: { rate: '1mbit', limit: 50 },
   },
 };

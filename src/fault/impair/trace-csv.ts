@@ -104,7 +104,7 @@ class TraceReader {
     const { rows: lines, broken, separator } = this.#table;
     const [header, ...rest] = fromHeader(lines);
     if (broken !== undefined) {
-      this.#say(broken, `this is no table: ${broken.text}`, { expected: HEADER_HINT });
+      this.#say(broken, `the trace is not valid CSV: ${broken.text}`, { expected: HEADER_HINT });
       return;
     }
     if (header === undefined) {
@@ -117,7 +117,7 @@ class TraceReader {
     const columns = this.#header(header, hasUnits ? units : [], body);
     if (columns === undefined) return;
     if (body.length === 0) {
-      const message = 'the trace has no row';
+      const message = 'the trace has no data rows';
       this.#say(header[0] ?? { text: '', line: 1, column: 1 }, message);
     }
     const cells = body.flatMap((row) => columns.map(({ index }) => row[index]?.text ?? ''));
@@ -154,7 +154,7 @@ class TraceReader {
       const column = this.#headerCell(cell, name, index, units[index], body);
       if (column === undefined) return undefined;
       if (columns.some((before) => before.name === column.name)) {
-        this.#say(cell, `'${column.name}' is there twice`);
+        this.#say(cell, `duplicate column '${column.name}'`);
         return undefined;
       }
       columns.push(column);
@@ -162,11 +162,11 @@ class TraceReader {
     const [first] = cells;
     if (first === undefined) return undefined;
     if (!columns.some(({ name }) => name === 'time')) {
-      this.#say(first, "there is no column 'time'", { expected: HEADER_HINT });
+      this.#say(first, "the trace has no 'time' column", { expected: HEADER_HINT });
       return undefined;
     }
     if (columns.length === 1) {
-      this.#say(first, 'the trace says nothing but the time', { expected: HEADER_HINT });
+      this.#say(first, "the trace has only a 'time' column", { expected: HEADER_HINT });
       return undefined;
     }
     return columns;
@@ -178,7 +178,7 @@ class TraceReader {
     const near = nearName(word, Object.keys(COLUMNS));
     const alike = Object.hasOwn(ALIKE, word.toLowerCase()) ? ALIKE[word.toLowerCase()] : near;
     if (alike === undefined) return true;
-    const message = `there is no column '${cell.text}' in a trace`;
+    const message = `unknown trace column '${cell.text}'`;
     this.#say(cell, message, { near: alike, expected: HEADER_HINT });
     return false;
   }
@@ -204,9 +204,9 @@ class TraceReader {
       return { ...column, name, unit: undefined, index };
     }
     const unit = unitMeant(text);
-    if (unit === undefined) return say(at, `'${text}' is no unit`);
+    if (unit === undefined) return say(at, `unknown unit '${text}'`);
     if (parseQuantity(`1${unit}`).dimension !== column.dimension)
-      return say(at, `'${text}' is no unit of '${name}'`);
+      return say(at, `'${text}' is not a valid unit for '${name}'`);
     return { ...column, name, unit, index };
   }
 
@@ -221,7 +221,9 @@ class TraceReader {
       const count = cells.length === 1 ? 'one cell' : `${String(cells.length)} cells`;
       this.#say(at, `the row has ${count}`, {
         expected,
-        ...(decimal && { hint: 'a decimal comma needs quotes, or ; between the cells' }),
+        ...(decimal && {
+          hint: "put numbers with a decimal comma in quotes, or separate the cells with ';'",
+        }),
       });
       return;
     }
@@ -238,7 +240,8 @@ class TraceReader {
       cells[columns.find((column) => column.name === name)?.index ?? 0] ?? first;
     this.#checkTime(row.atNs ?? 0, lastNs, cellOf('time'));
     if ((row.jitterNs ?? 0) > (row.delayNs ?? 0)) {
-      const message = 'jitter is larger than the delay: no frame can arrive before it was sent';
+      const message =
+        'the jitter is larger than the delay, so a packet would have to arrive before it was sent';
       this.#say(cellOf('jitter'), message);
     }
     // in one order, whatever that of the file is: the same trace is the same plan
@@ -257,10 +260,12 @@ class TraceReader {
     if (lastNs === undefined && atNs !== 0) {
       // the first row may be one that could not be read
       if (this.problems.length > 0) return;
-      this.#say(cell, `the first row is at ${show(atNs)}`, { expected: 'a trace begins at 0' });
+      this.#say(cell, `the first row is at ${show(atNs)}`, { expected: 'a first row at time 0' });
     } else if (lastNs !== undefined && atNs < lastNs + SHORTEST_ROW_NS) {
-      const expected = `${show(lastNs + SHORTEST_ROW_NS)} or later: a row lasts ${show(SHORTEST_ROW_NS)} at least`;
-      this.#say(cell, `${show(atNs)} comes after ${show(lastNs)}`, { expected });
+      const expected = `${show(lastNs + SHORTEST_ROW_NS)} or later (rows must be at least ${show(SHORTEST_ROW_NS)} apart)`;
+      this.#say(cell, `this row is at ${show(atNs)}, but the previous row is at ${show(lastNs)}`, {
+        expected,
+      });
     }
   }
 
@@ -273,25 +278,28 @@ class TraceReader {
     const clock = dimension === 'duration' ? clockText(cell.text) : undefined;
     const figure = clock ?? readFigure(cell.text, this.#mark);
     if (figure === undefined) {
-      return say(cell.text === '' ? `'${name}' is empty` : `'${cell.text}' is no plain number`);
+      return say(cell.text === '' ? `'${name}' is empty` : `'${cell.text}' is not a valid number`);
     }
     if (figure === 'ambiguous') {
       const [whole = '', rest = ''] = cell.text.split(/[.,]/u);
-      return say(`'${cell.text}' may be ${whole}${rest}, or ${whole} and a bit`, {
-        expected: `${whole}${rest} or ${whole}.${rest.slice(0, 2)}: nothing else in the file says what the mark is`,
-      });
+      return say(
+        `'${cell.text}' is ambiguous: the separator could be a thousands separator or a decimal mark`,
+        {
+          expected: `${whole}${rest} or ${whole}.${rest.slice(0, 2)} (no other number in the file shows the decimal mark)`,
+        },
+      );
     }
     const own = figure.unit === '' ? unit : unitMeant(figure.unit);
-    if (own === undefined) return say(`'${figure.unit}' in '${cell.text}' is no unit`);
+    if (own === undefined) return say(`unknown unit '${figure.unit}' in '${cell.text}'`);
     try {
       const { value, dimension: found } = parseQuantity(figure.number + own);
-      if (found !== dimension) return say(`'${figure.unit}' is no unit of '${name}'`);
+      if (found !== dimension) return say(`'${figure.unit}' is not a valid unit for '${name}'`);
       if (value >= min && value <= max) return value;
       const show = (bound: number): string => formatQuantity({ dimension, value: bound });
       return say(`${figure.number + own} is too ${value < min ? 'small' : 'large'}`, {
         expected: value < min ? `at least ${show(min)}` : `at most ${show(max)}`,
         ...(name === 'rate' &&
-          value < min && { hint: 'a link on which nothing passes has loss 100' }),
+          value < min && { hint: 'to block all traffic, set the loss to 100%' }),
       });
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;

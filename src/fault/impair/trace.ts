@@ -36,12 +36,12 @@ const file = z.string().min(1);
 export const traceSchema: z.ZodType<Trace> = textOrMap(
   file,
   z.strictObject({
-    file: file.describe('a CSV file, relative to the scenario'),
+    file: file.describe('path of the CSV file, relative to the scenario'),
     'at-end': z
       .enum(['hold', 'loop'])
       .optional()
       .describe(
-        'after the last row: hold it, or begin again; without it a step may not last longer than the trace',
+        'what happens after the last row: `hold` keeps its values, and `loop` restarts the trace. Without this key, the step must not be longer than the trace',
       ),
   }),
 ).transform((given): Trace => {
@@ -129,7 +129,7 @@ export function describeTrace(trace: Trace): string {
   const { file: name, rows, atEnd } = trace;
   if (rows.length === 0) return `trace ${name}`;
   const length = formatQuantity({ dimension: 'duration', value: traceLengthNs(trace) });
-  const then = { hold: ', then its last row', loop: ', then again from its start' };
+  const then = { hold: ', then holds the last row', loop: ', then repeats' };
   const end = atEnd === null ? '' : then[atEnd];
   const ranges = columnsOf(trace).map((column) => {
     const [what, dimension] = SHOWN[column];
@@ -140,6 +140,6 @@ export function describeTrace(trace: Trace): string {
     return least === most ? `${what} ${least}` : `${what} ${least} to ${most}`;
   });
   const count = `${String(rows.length)} row${rows.length === 1 ? '' : 's'}`;
-  const rest = trace.unused === undefined ? '' : `; not used: ${trace.unused.join(', ')}`;
+  const rest = trace.unused === undefined ? '' : `; ignored columns: ${trace.unused.join(', ')}`;
   return `trace ${name} (${count}, ${length}${end}): ${ranges.join(', ')}${rest}`;
 }

@@ -31,7 +31,7 @@ export const injectKill: InjectNodeFault = inEachNode(async (node, context) => {
   const what = service?.name ?? params.process ?? '';
   const acts = isUndone ? undoActs(node, service, params) : [];
   const [undo = { do: 'nothing', ended: namesOf(node, ending) }, ...more] = acts;
-  const about = isUndone ? `${node.name}: start ${what}` : `${node.name}: nothing is undone`;
+  const about = isUndone ? `${node.name}: start ${what}` : `${node.name}: nothing to undo`;
   // Each restart is in the journal before the first signal is sent.
   for (const each of more) await context.undo.step({ about, act: () => undefined, undo: each });
   await context.undo.step({
@@ -41,8 +41,8 @@ export const injectKill: InjectNodeFault = inEachNode(async (node, context) => {
   });
   // Only SIGKILL is certain to be the cause: a handler of another signal may exit or crash.
   const ended = params.signal === 'KILL' ? 'ended by' : 'ended after';
-  const how = ends ? ended : 'got';
-  const stays = ends && !params.restart ? ', and stay dead' : '';
+  const how = ends ? ended : 'received';
+  const stays = ends && !params.restart ? ' (no restart)' : '';
   return `${node.name}: ${processes.map(processName).join(', ')} ${how} SIG${params.signal}${stays}`;
 });
 
@@ -97,7 +97,7 @@ async function hit(
   if (processes.length > 1) for (const one of processes) sendSignal(one, 'SIGCONT');
   for (const one of ending) {
     if (!(await untilEnded(one, signal))) {
-      throw new Error(`${processName(one)} does not end by SIG${name}`);
+      throw new Error(`${processName(one)} did not exit after SIG${name}`);
     }
   }
   for (const service of services) await untilKnownDead(service, ending, signal);

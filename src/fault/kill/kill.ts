@@ -29,12 +29,14 @@ const schema: z.ZodType<KillParams> = z.strictObject({
   signal: z
     .enum(SIGNALS)
     .default('KILL')
-    .describe('what it gets, see signal(7); KILL takes its children with it, all at once'),
+    .describe(
+      'signal to send, see signal(7). `KILL` (default) also kills all child processes at the same time',
+    ),
   restart: z
     .boolean()
     .default(true)
     .describe(
-      'start the program again when the fault ends, with its original command, user, environment and log; false: it stays dead',
+      'restart the program when the fault ends, with its original command, user, environment and log (default `true`)',
     ),
 });
 
@@ -43,13 +45,13 @@ export const kill: NodeFaultKind<KillParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'A daemon or another process gets a signal, by default one that it cannot handle; if that ends it, it stays dead until the fault ends.',
+    'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends.',
   schema,
   example: 'kill: { node: r1, service: keepalived }',
   knownBy:
-    'the process is seen to end, or has a handler for the signal; one that ignores it: inconclusive',
+    'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
   describe: (params) =>
-    `SIG${params.signal} to ${processText(params)}${params.restart ? '' : ', not started again'}`,
+    `SIG${params.signal} to ${processText(params)}${params.restart ? '' : ', no restart'}`,
   refuse: refuseProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./kill-run.ts')).injectKill,

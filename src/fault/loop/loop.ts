@@ -23,22 +23,22 @@ const schema: z.ZodType<LoopParams> = z
   .strictObject({
     join: z
       .array(port)
-      .length(2, 'a cable has two ends')
+      .length(2, "'join' needs exactly two ports")
       .optional()
       .describe(
-        'two ports of switches: what one sends the other hears too, both ways, as if somebody had put a cable between them; what is connected to them stays so',
+        'two switch ports to connect in both directions, like an extra cable; their existing links stay connected',
       ),
     deaf: port
       .optional()
       .describe(
-        'a port of a switch that hears no BPDUs any more: where it is blocked, it will open',
+        'a switch port that stops receiving BPDUs; if the port is blocking, it starts to forward',
       ),
   })
   .superRefine((given, context) => {
     if ((given.join === undefined) === (given.deaf === undefined)) {
       context.addIssue({
         code: 'custom',
-        message: "give either join: ['sw1:eth3', 'sw2:eth3'] or deaf: 'sw3:eth3'",
+        message: "loop needs either join: ['sw1:eth3', 'sw2:eth3'] or deaf: 'sw3:eth3'",
       });
     }
   })
@@ -55,16 +55,18 @@ export const loop: WireFaultKind<LoopParams> = {
   name: 'loop',
   acts: 'wire',
   about:
-    'A way for frames to go round: two ports of switches are joined, or a port stops hearing BPDUs. Spanning tree may prevent the first, and the second prevents spanning tree.',
+    'Creates a layer 2 loop. `join` connects two switch ports, and spanning tree may block the resulting loop. `deaf` drops the BPDUs toward a port, which defeats spanning tree.',
   schema,
   example: "loop: { join: ['sw-a:eth1', 'sw-b:eth2'] }",
   knownBy:
-    'the BPDUs that are taken (none: inconclusive), or the frames between the joined ports, are counted',
+    'with `join`, chaos counts the frames between the two ports. With `deaf`, it counts the dropped BPDUs; if there were none, the run is inconclusive',
   saysWhere: true,
   storms: true,
   ofClass: ({ deaf }) => deaf !== undefined,
   describe: ({ join, deaf }) =>
-    join === undefined ? `${deaf ?? ''} hears no BPDUs` : `a cable between ${join.join(' and ')}`,
+    join === undefined
+      ? `${deaf ?? ''} receives no BPDUs`
+      : `a cable between ${join.join(' and ')}`,
   inLab: (params, { topology }) => inLab(params, topology),
   asks: ({ join }) =>
     join === undefined ? [{ quantity: 'loss', ratio: 1 }] : [{ quantity: 'joined' }],
@@ -100,7 +102,7 @@ function inLab(params: LoopParams, topology: Topology): InLab<LoopParams> | Refu
   const second = portOf(join[1], ['join', 1], topology);
   if ('message' in second) return second;
   if (first.link === second.link) {
-    const message = `${join[0]} and ${join[1]} are the two ends of ${first.link.id} already`;
+    const message = `${join[0]} and ${join[1]} are already connected by link ${first.link.id}`;
     return { message, path: ['join'] };
   }
   const refusal = refuseFast([first.link, second.link, ...ringLinks(topology)]);
@@ -124,7 +126,7 @@ function portOf(text: string, path: YamlPath, { links, nodes }: Topology): Port 
   const isA = endpointName(link.a) === text;
   const name = (isA ? link.a : link.b).node;
   if (!nodes.some((node) => node.name === name && isBridge(node))) {
-    return { message: `${name} is no switch: frames do not go on from there`, path };
+    return { message: `${name} is not a switch, so it does not forward frames`, path };
   }
   const way = (direction: WireDirection['direction']): WireDirection => ({
     link: link.id,

@@ -17,10 +17,10 @@ const schema: z.ZodType<MacFlappingParams> = z
   .strictObject({
     of: z
       .string()
-      .describe('whose address turns up here too: an endpoint such as h1:eth1, or a MAC address'),
+      .describe('MAC address to spoof, or an endpoint such as `h1:eth1` to use its MAC address'),
     every: duration({ min: 1e6 })
       .default(100e6)
-      .describe('time from one frame to the next (default 100ms)'),
+      .describe('interval between frames (default 100ms)'),
   })
   .transform(({ of, every }) => ({ of, everyNs: every }));
 
@@ -29,10 +29,10 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
   name: 'mac-flapping',
   acts: 'wire',
   about:
-    'Frames with the Ethernet address of another turn up here: all switches send what is meant for it the wrong way, until it speaks itself.',
+    "Sends frames with another host's source MAC address. The switches learn the address on the wrong port and misdirect that host's traffic until it sends a frame itself.",
   schema,
   example: "mac-flapping: { link: dci, toward: sw-b, of: 'h1:eth1', every: 100ms }",
-  knownBy: 'the switch at the end of the wire learns the address there',
+  knownBy: 'the switch at the end of the link must learn the address on that port',
   describe: ({ of, everyNs }) => `frames from ${of}, ${everyText(everyNs)}`,
   inLab(params, { topology }) {
     const mac = readMac(params.of);
@@ -40,12 +40,12 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
     const ends = topology.links.flatMap(({ a, b }) => [a, b]);
     const end = ends.find((each) => endpointName(each) === params.of);
     if (end !== undefined) return { params: { ...params, of: end.mac } };
-    const message = `'${params.of}' is no end of a link and no MAC address`;
+    const message = `'${params.of}' is neither a link endpoint nor a MAC address`;
     return { message, path: ['of'], near: nearName(params.of, ends.map(endpointName)) };
   },
   heeded: {
     ignored:
-      'the switch at the end did not learn the address there: it has it there anyway, learns nothing at that port, or is none',
+      'the MAC address did not move: it was already on that port, learning is off on the port, or the node is not a switch',
     load: async () => (await import('./mac-flapping-run.ts')).lookForMovedAddress,
   },
   asks: ({ everyNs }) => sentDose(everyNs),

@@ -14,13 +14,13 @@ export const injectMemoryPressure: InjectNodeFault = inEachNode(async (node, { f
     const before = softLimit(one);
     const has = sizeBytes(one);
     await undo.step({
-      about: `${node.name}: ${processName(one)}: address space ${before}`,
+      about: `${node.name}: restore the address space limit of ${processName(one)} to ${before}`,
       act: () => {
         setSoftLimit(one, (has + headroom).toString());
       },
       undo: { do: 'address-space', node: node.name, process: processMark(one), limit: before },
     });
-    shown.push(`${processName(one)}: has ${has} bytes, limit ${softLimit(one)}`);
+    shown.push(`${processName(one)}: uses ${has} bytes, limit ${softLimit(one)}`);
   }
   return `${node.name}: ${shown.join(', ')}`;
 });

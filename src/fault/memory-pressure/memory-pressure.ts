@@ -14,7 +14,7 @@ const schema: z.ZodType<MemoryPressureParams> = z.strictObject({
   headroom: size({ min: 0 })
     .default(0)
     .describe(
-      'what each process may still grow by (default 0B); what it starts gets the same limit',
+      'how much more memory each process may allocate (default 0B); new child processes inherit the limit',
     ),
 });
 
@@ -23,12 +23,13 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'A daemon gets no more memory than it has: further allocations fail (ENOMEM, by RLIMIT_AS). It is bounded to that daemon: nothing of the machine is used up.',
+    'Limits a daemon to the memory that it already uses. Further allocations fail with ENOMEM. chaos sets RLIMIT_AS for that daemon only, so the fault uses no memory on the host.',
   schema,
   example: 'memory-pressure: { node: r1, service: bgpd, headroom: 1MiB }',
-  knownBy: 'the limit is read back; whether the daemon wanted more is not seen',
+  knownBy:
+    'chaos reads back the limit. It does not detect whether the daemon tried to allocate more',
   describe: (params) =>
-    `${processText(params)}: ${formatQuantity({ dimension: 'size', value: params.headroom })} more, then no memory`,
+    `${processText(params)}: allocations fail after ${formatQuantity({ dimension: 'size', value: params.headroom })} more`,
   refuse: refuseProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   needs: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],

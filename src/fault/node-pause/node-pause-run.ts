@@ -10,7 +10,8 @@ import { freezeIn } from '../node/freezer-run.ts';
 export const injectNodePause: InjectNodeFault = inEachNode(async (node, context) => {
   if (node.container !== undefined) return pauseContainer(node, node.container, context);
   const processes = processesIn(node.netnsFd);
-  if (processes.length === 0) return `${node.name}: has no processes; its wires are silent`;
+  if (processes.length === 0)
+    return `${node.name}: no processes to pause; its links drop all packets`;
   return freezeIn(node, processes, context);
 });
 
@@ -22,7 +23,7 @@ async function pauseContainer(
 ): Promise<string> {
   const container = (await dockerAt(mark.docker)).getContainer(mark.id);
   await undo.step({
-    about: `${name}: let its container go on`,
+    about: `${name}: unpause the container`,
     act: async () => {
       await container.pause();
     },
@@ -30,5 +31,5 @@ async function pauseContainer(
   });
   const { State } = await container.inspect();
   const n = processesIn(netnsFd).length;
-  return `${name}: its container is ${State.Status}, ${n} processes stand still`;
+  return `${name}: container is ${State.Status}, ${n} processes frozen`;
 }

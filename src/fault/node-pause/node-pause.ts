@@ -8,11 +8,11 @@ export const nodePause: NodeFaultKind<Record<string, never>> = {
   acts: 'node',
   on: 'nodes',
   about:
-    "The node stands still, as a virtual machine that is paused: its processes are frozen (see pause; a container by Docker's own pause), its links keep their carrier, and what is sent to it is lost.",
+    'Freezes a whole node, like a paused virtual machine. Its links keep carrier, but packets sent to it are lost. chaos freezes the processes as in `pause`, or uses `docker pause` for a container.',
   schema,
   example: 'node-pause: { node: r1 }',
-  knownBy: 'the processes are seen to stand still, and the frames that are lost are counted',
-  describe: () => 'stands still',
+  knownBy: 'chaos checks that the processes are frozen, and counts the dropped packets',
+  describe: () => 'paused',
   // its kernel would go on answering and forwarding: on its wires it is silent
   asks: () => [{ quantity: 'cut' }],
   wants: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],

@@ -9,15 +9,15 @@ export const nodeStop: NodeFaultKind<Record<string, never>> = {
   on: 'nodes',
   takes: 'node',
   about:
-    'The node loses its power: processes, addresses, routes, rules and private files are gone, and the far ends of its links see no carrier. When the fault ends it boots: files, daemons and exec lines as at the start of the lab. Sysctls and the names and `ip link` settings of interfaces are reset. These can survive: ethtool settings, XDP programs, ipsets, IPVS services, MPTCP endpoints and iptables-legacy rules.',
+    'Powers off a node. It loses its processes, addresses, routes, rules and private files, and its link partners lose carrier. When the fault ends, the node boots with the same files, daemons and exec lines as at the start of the lab. Sysctls, interface names and `ip link` settings are reset. The following can survive: ethtool settings, XDP programs, ipsets, IPVS services, MPTCP endpoints and iptables-legacy rules.',
   schema,
   takesCarrier: true,
   example: 'node-stop: { node: r1 }',
-  knownBy: 'the processes are seen to end',
-  describe: () => 'without power',
+  knownBy: 'chaos checks that the processes have exited',
+  describe: () => 'powered off',
   refuseWhere: (_params, { driver }) =>
     driver === 'attach'
-      ? 'cannot be had of a lab that runs already: a container that starts again has lost its links, and who deployed it made them (node-pause can be had)'
+      ? 'is not supported, because a restarted container loses its links and chaos did not create the links of this lab. Use node-pause instead'
       : undefined,
   load: async () => (await import('./node-stop-run.ts')).injectNodeStop,
 };

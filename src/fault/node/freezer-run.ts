@@ -41,15 +41,15 @@ export async function freezeIn(
   const freezer = makeFreezer(`${node.name}-${processes[0]?.pid ?? 0}`, processes);
   let fromNs = 0;
   await undo.step({
-    about: `${node.name}: let ${processes.map(processName).join(', ')} go on`,
+    about: `${node.name}: resume ${processes.map(processName).join(', ')}`,
     act: async () => {
       await freezer.freeze();
       fromNs = now();
     },
     undo: freezer.undo,
-    tell: () => `${node.name}: go on after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
+    tell: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
   });
-  return `${node.name}: ${processes.map(processName).join(', ')} stand still (${freezer.how})`;
+  return `${node.name}: ${processes.map(processName).join(', ')} paused (${freezer.how})`;
 }
 
 let owned: boolean | undefined;
@@ -79,7 +79,8 @@ class GroupFreezer implements Freezer {
     for (const [pid] of homes) moveToGroup(directory, pid);
     this.hold(true);
     for (let waitedMs = 0; !this.#isFrozen(); waitedMs += LOOK_EVERY_MS) {
-      if (waitedMs >= FROZEN_WITHIN_MS) throw new Error(`${directory} does not freeze`);
+      if (waitedMs >= FROZEN_WITHIN_MS)
+        throw new Error(`cgroup ${directory} did not freeze in time`);
       await wait(LOOK_EVERY_MS);
     }
   }
@@ -118,7 +119,7 @@ class StopFreezer implements Freezer {
   async freeze(): Promise<void> {
     this.hold(true);
     for (let waitedMs = 0; this.#processes.some(runs); waitedMs += LOOK_EVERY_MS) {
-      if (waitedMs >= FROZEN_WITHIN_MS) throw new Error('processes do not stop by SIGSTOP');
+      if (waitedMs >= FROZEN_WITHIN_MS) throw new Error('the processes did not stop after SIGSTOP');
       await wait(LOOK_EVERY_MS);
     }
   }

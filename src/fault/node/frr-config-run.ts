@@ -75,17 +75,18 @@ export async function changeConfig(
       // vtysh stops at a line that takes back what was never given
       otherwise: commandsOf(undoLines, '--noerror'),
       rc: 0,
-      shown: `${node.name}: its configuration is what it was`,
+      shown: `${node.name}: the configuration is restored`,
       look: {
         argv: SHOW_CONFIG,
         said,
-        of: 'its configuration',
+        of: 'the FRR configuration',
         ...(only !== undefined && { only }),
       },
     },
   });
   const change = difference(before, after);
-  if (change === '') throw new Error(`${node.name}: ${lines.join(' / ')} changes nothing`);
+  if (change === '')
+    throw new Error(`${node.name}: ${lines.join(' / ')} does not change the configuration`);
   return `${node.name}: ${change}`;
 }
 
@@ -126,11 +127,11 @@ async function give(node: StartedNode, lines: readonly string[]): Promise<void> 
   }
   if (result.code === 0) return;
   const why = result.stderr.trim().split('\n').at(-1) ?? '';
-  throw new Error(refusal(node, told, why === '' ? (result.signal ?? 'it says no more') : why));
+  throw new Error(refusal(node, told, why === '' ? (result.signal ?? 'no reason given') : why));
 }
 
 function refusal(node: StartedNode, line: string, why: string): string {
-  return `${node.name}: vtysh refuses '${line}': ${why.replace(/^% /u, '').trim()}`;
+  return `${node.name}: vtysh rejected '${line}': ${why.replace(/^% /u, '').trim()}`;
 }
 
 function commandsOf(lines: readonly string[], ...options: readonly string[]): readonly string[] {

@@ -5,5 +5,5 @@ export const pathInNode: z.ZodType<string> = z
   .string()
   .regex(
     /^(?!.*\/\.{1,2}(?:\/|$))\/./,
-    "expected an absolute path in the node such as /run, below / and without '.' and '..'",
+    "expected an absolute path in the node such as /run (not / itself, and without '.' or '..')",
   );

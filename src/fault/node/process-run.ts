@@ -46,7 +46,7 @@ export function mainProcesses(
   if (service !== undefined) {
     const { pid } = serviceOf(node, service);
     const found = pid === null ? undefined : readProcess(pid);
-    if (found === undefined) throw new Error(`${node.name}: ${service} does not run`);
+    if (found === undefined) throw new Error(`${node.name}: ${service} is not running`);
     return [found];
   }
   const comm = (name ?? '').slice(0, COMM_CHARS);
@@ -57,7 +57,7 @@ export function mainProcesses(
       `${node.name}: process '${name ?? ''}' runs in a nested network namespace, where faults cannot select it by name. Run it as the node's cmd and select it with service: cmd, or use an exec fault.`,
     );
   }
-  throw new Error(`${node.name}: no process '${name ?? ''}' runs`);
+  throw new Error(`${node.name}: no process named '${name ?? ''}' is running`);
 }
 
 function runsInPidNamespace({ initPid }: StartedNode, comm: string): boolean {
@@ -126,7 +126,7 @@ export async function untilKnownDead(
 ): Promise<void> {
   const isKnown = (): boolean => ended.every(({ pid }) => pid !== service.pid);
   for (let waitedMs = 0; !isKnown(); waitedMs += LOOK_EVERY_MS) {
-    if (waitedMs >= END_WITHIN_MS) throw new Error(`${service.name} does not end`);
+    if (waitedMs >= END_WITHIN_MS) throw new Error(`${service.name} did not exit in time`);
     await wait(LOOK_EVERY_MS, undefined, { signal });
   }
 }

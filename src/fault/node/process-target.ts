@@ -15,20 +15,25 @@ export const processKeys: {
   service: z
     .string()
     .optional()
-    .describe('a daemon of the node, by the name that it has in the image: zebra, keepalived'),
+    .describe('name of a daemon in the image of the node, such as `zebra` or `keepalived`'),
   process: z
     .string()
     .optional()
-    .describe('instead of a daemon: every process of the node with this name (comm, proc(5))'),
+    .describe(
+      'alternative to `service`: all processes in the node with this name (`comm` in proc(5))',
+    ),
 };
 
 /** What the schema cannot say. */
 export function refuseProcessTarget({ service, process }: ProcessTarget): Refusal | undefined {
   if (service === undefined && process === undefined) {
-    return { message: 'does not say what of the node: service: zebra, or process: sleep' };
+    return {
+      message:
+        "this fault needs 'service' or 'process', for example service: zebra or process: sleep",
+    };
   }
   return service !== undefined && process !== undefined
-    ? { message: 'names both a service and a process', path: ['process'] }
+    ? { message: "use either 'service' or 'process', not both", path: ['process'] }
     : undefined;
 }
 

@@ -28,43 +28,49 @@ const schema: z.ZodType<PartitionParams> = z
   .strictObject({
     groups: z
       .array(names)
-      .min(2, 'a partition has two sides or more')
+      .min(2, 'a partition needs at least two groups')
       .optional()
-      .describe('the sides: nodes, groups, selectors, or lists of them; none hears another'),
-    of: names.optional().describe('instead of groups: the nodes that are divided, in this order'),
+      .describe(
+        'the sides of the partition; each is a node, a group, a selector, or a list of them',
+      ),
+    of: names
+      .optional()
+      .describe('alternative to `groups`: the nodes to divide with `into`, in this order'),
     into: z
       .enum(DIVISIONS)
       .optional()
       .describe(
-        'of `of`: two halves; a majority and the largest minority; a bridge (two halves, and one node that hears both); a ring (each hears a majority, no two the same); singles',
+        'how to divide `of`. `halves`: two halves. `majority`: a majority and the largest possible minority. `bridge`: two halves and one node that reaches both. `ring`: each node reaches a different majority. `singles`: every node is isolated',
       ),
-    middle: z.string().optional().describe('of a bridge: the node that hears both halves'),
-    shuffle: z
-      .boolean()
+    middle: z
+      .string()
       .optional()
-      .describe('divide `of` in an order that the seed chooses, not in the order given'),
+      .describe('with `into: bridge`: the node that reaches both halves'),
+    shuffle: z.boolean().optional().describe('shuffle `of` with the seed before dividing it'),
     toward: z
       .string()
       .optional()
-      .describe('one way: only these nodes (a node, a group, a selector) do not hear the others'),
+      .describe(
+        'one-way partition: drop only the traffic toward these nodes (a node, a group or a selector)',
+      ),
   })
   .superRefine((given, context) => {
     const refuse = (path: string[], message: string): void => {
       context.addIssue({ code: 'custom', path, message });
     };
     if ((given.groups === undefined) === (given.of === undefined)) {
-      refuse([], 'give either groups: [east, west] or of: cluster with into: halves');
+      refuse([], 'partition needs either groups: [east, west], or of: cluster with into: halves');
     }
     if (given.of !== undefined && given.into === undefined) {
-      refuse(['of'], `does not say into what; into: ${DIVISIONS.join(', ')}`);
+      refuse(['of'], `'of' needs 'into', which is one of ${DIVISIONS.join(', ')}`);
     }
     for (const key of ['into', 'shuffle'] as const) {
       if (given.groups !== undefined && given[key] !== undefined) {
-        refuse([key], 'goes with `of`: groups are divided already');
+        refuse([key], `'${key}' applies only to 'of', not to 'groups'`);
       }
     }
     if (given.middle !== undefined && given.into !== 'bridge') {
-      refuse(['middle'], 'goes with into: bridge');
+      refuse(['middle'], "'middle' applies only to 'into: bridge'");
     }
   })
   .transform((given): PartitionParams => ({
@@ -81,10 +87,10 @@ export const partition: WireFaultKind<PartitionParams> = {
   name: 'partition',
   acts: 'wire',
   about:
-    'Nodes of different sides do not hear each other, on all wires at once; carrier stays. Wires between two sides are cut; behind a switch that takes no part frames vanish by their source address.',
+    'Splits nodes into sides that cannot reach each other. All affected links change at the same time and keep carrier. A link between two sides drops all packets. If the sides are connected through a switch that is on no side, frames are dropped by source MAC address.',
   schema,
   example: 'partition: { groups: [east, west] }',
-  knownBy: 'the frames that it took are counted',
+  knownBy: 'chaos counts the dropped packets',
   saysWhere: true,
   describe,
   inLab,
@@ -121,7 +127,7 @@ function inLab(
     if (hearers === undefined) return undefined;
     const stranger = hearers.find((node) => !members.includes(node));
     if (stranger !== undefined) {
-      return { message: `${stranger} is on no side of the partition`, path: ['toward'] };
+      return { message: `${stranger} is not on any side of the partition`, path: ['toward'] };
     }
     deaf = only(deafness, hearers);
   }
@@ -129,11 +135,11 @@ function inLab(
   if ('router' in found) {
     const { hearer, speaker, router } = found;
     return {
-      message: `${hearer} also hears ${speaker} through ${router}, which is on no side`,
-      hint: `name ${router} on one of the sides: behind a router frames don't tell on a wire who sent them`,
+      message: `${speaker} can also reach ${hearer} through ${router}, which is not on any side of the partition`,
+      hint: `add ${router} to one of the sides; routed frames do not carry the MAC address of the original sender`,
     };
   }
-  if (found.length === 0) return { message: 'no wire leads from one side to another' };
+  if (found.length === 0) return { message: 'no link connects the sides of the partition' };
   const directions: WireDirection[] = found.map(({ link, direction }) => ({ link, direction }));
   const pairs = [...deaf]
     .filter(([, unheard]) => unheard.size > 0)
@@ -154,9 +160,9 @@ function sidesOf(
       if (taken.has(node)) {
         const path = ['groups', index];
         return {
-          message: `${node} is on two sides`,
+          message: `${node} is on two sides of the partition`,
           path,
-          hint: 'a node that hears both sides: into: bridge',
+          hint: "for a node that reaches both sides, use 'into: bridge'",
         };
       }
       taken.set(node, index);
@@ -173,11 +179,11 @@ function divided(
   const given = membersOf(of, ['of'], lab);
   if (given === undefined) return undefined;
   if (given.length < FEWEST[into]) {
-    const message = `${String(given.length)} nodes cannot be divided into ${into}; at least ${String(FEWEST[into])}`;
+    const message = `'into: ${into}' needs at least ${String(FEWEST[into])} nodes, but 'of' has ${String(given.length)}`;
     return { message, path: ['of'] };
   }
   if (middle !== undefined && !given.includes(middle)) {
-    return { message: `${middle} is none of the nodes that are divided`, path: ['middle'] };
+    return { message: `${middle} is not one of the nodes in 'of'`, path: ['middle'] };
   }
   return divide(shuffle === true ? shuffled(given, lab.random) : given, into, middle);
 }

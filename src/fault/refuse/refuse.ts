@@ -32,12 +32,14 @@ const ANSWERED: readonly ProtocolClass[] = [
 const schema: z.ZodType<RefuseParams> = z
   .strictObject({
     ...frameClassKeys,
-    ratio: ratio().default(1).describe('of the packets of the class, each for itself'),
+    ratio: ratio()
+      .default(1)
+      .describe('probability that a matching packet is rejected (default 100%)'),
     with: z
       .enum(REFUSAL_ANSWERS)
       .default('reset')
       .describe(
-        'what senders are told. reset: of TCP a reset, as from a host where nobody listens, of all else port-unreachable; the others are messages of ICMP',
+        'reply to the sender. `reset` (default) acts like a closed port: a TCP reset for TCP, and ICMP port unreachable for other protocols. The other values are ICMP errors',
       ),
   })
   .transform((given): RefuseParams => {
@@ -52,14 +54,14 @@ export const refuse: WireFaultKind<RefuseParams> = {
   acts: 'wire',
   ofClass: ({ match }) => !isEveryFrame(match),
   about:
-    'Packets of a class are refused on the wire, as by a firewall that says so: they vanish, and their sender is told by a TCP reset or a message of ICMP. Without a class it is all of TCP.',
+    'Rejects matching packets, like a firewall REJECT rule. The packet is dropped, and the sender receives a TCP reset or an ICMP error. Without a filter, the fault applies to all TCP traffic.',
   schema,
   example: `refuse:
   link: dci
   flow: { protocol: tcp, destination-port: 5432 }
   connections: new`,
   knownBy:
-    'the packets that it took are counted, and the answers that were sent; none of either: inconclusive',
+    'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
   describe({ match, ratio: share, answer }) {
     const part = share === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: share })} of `;
     return `refuse ${part}${describeFrameClass(match)} (${answer})`;
@@ -67,7 +69,7 @@ export const refuse: WireFaultKind<RefuseParams> = {
   refuse({ match }) {
     const { protocol } = match;
     if (protocol === undefined || ANSWERED.includes(protocol)) return refuseFrameClass(match);
-    const message = `nobody answers frames of ${protocol}; to lose them without a word write drop`;
+    const message = `${protocol} cannot be rejected with a TCP reset or an ICMP error; use drop instead`;
     return { message, path: ['protocol'] };
   },
   asks: ({ ratio: share }) => [{ quantity: 'loss', ratio: share }, { quantity: 'refused' }],

@@ -21,7 +21,7 @@ export const injectRestart: InjectNodeFault = inEachNode(async (node, context) =
   const before = mainProcesses(node, { service: name });
   const ends: string[] = [];
   await context.undo.step({
-    about: `${node.name}: start ${name}, unless it runs`,
+    about: `${node.name}: start ${name} if it is not running`,
     act: async () => {
       expectEnd(node, before, 'SIGTERM');
       for (const one of before) {
@@ -40,8 +40,8 @@ export const injectRestart: InjectNodeFault = inEachNode(async (node, context) =
   const shown = `${node.name}: ${before.map(processName).join(', ')}`;
   const [end] = ends;
   if (end === undefined) return `${shown} restarted ${pidText(service)}`;
-  context.notBack(`${node.name}: ${name} was started again, and does not run: ${end}`);
-  return `${shown} ended, and did not start again`;
+  context.notBack(`${node.name}: ${name} is not running after the restart: ${end}`);
+  return `${shown} exited and failed to restart`;
 });
 
 /** Start a daemon. Gives how it ended; nothing: it runs, be it ready or not yet. */

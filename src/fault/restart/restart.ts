@@ -6,7 +6,7 @@ export interface RestartParams {
 }
 
 const schema: z.ZodType<RestartParams> = z.strictObject({
-  service: z.string().describe('a daemon of the node: zebra, keepalived'),
+  service: z.string().describe('name of the daemon, such as `zebra` or `keepalived`'),
 });
 
 export const restart: NodeFaultKind<RestartParams> = {
@@ -14,10 +14,10 @@ export const restart: NodeFaultKind<RestartParams> = {
   acts: 'node',
   on: 'nodes',
   about:
-    'A daemon is told to end (SIGTERM, after 10 s SIGKILL) and started again at once, as by an operator. It does so once, when the fault begins.',
+    'Restarts a daemon once, at the start of the fault. chaos sends SIGTERM (and SIGKILL after 10 s), then starts the daemon again immediately.',
   schema,
   example: 'restart: { node: r1, service: keepalived }',
-  knownBy: 'the old process is seen to end, and the new one to be ready',
+  knownBy: 'chaos checks that the old process exits and that the new process becomes ready',
   describe: ({ service }) => `${service} is restarted`,
   services: ({ service }) => [service],
   load: async () => (await import('./restart-run.ts')).injectRestart,

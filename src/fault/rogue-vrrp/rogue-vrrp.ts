@@ -14,38 +14,40 @@ const address = z.union([z.ipv4(), z.ipv6()]);
 
 const schema: z.ZodType<VrrpAdvert> = z
   .strictObject({
-    group: count({ min: 1, max: 255 }).describe('the virtual router, VRID'),
+    group: count({ min: 1, max: 255 }).describe('virtual router ID (VRID)'),
     priority: count({ min: 0, max: 255 })
       .default(255)
       .describe(
-        '255, the default, is that of the owner of the address; 0 says that the master resigns',
+        'advertised priority. 255 (default) is the priority of the address owner, and 0 means that the master resigns',
       ),
-    source: address.describe('its own address, which is not a virtual one; IPv6 needs version 3'),
+    source: address.describe(
+      'source address of the rogue router, not a virtual address; IPv6 needs `version: 3`',
+    ),
     addresses: z
       .union([address.transform((one) => [one]), z.array(address).min(1).max(20)])
       .describe(
-        'the virtual address, or a list; keepalived throws away what does not match its own',
+        'virtual address, or a list of them; keepalived discards advertisements that do not match its own addresses',
       ),
     version: count({ min: 2, max: 3 })
       .default(2)
-      .describe('2 (the default) or 3; keepalived hears its own only'),
+      .describe('VRRP version, 2 (default) or 3; keepalived accepts only the version that it uses'),
     interval: duration({ min: 10e6, max: 40e9 })
       .default(1e9)
       .describe(
-        'between adverts, and what they say of it (default 1s; version 2 has whole seconds): in version 2 routers throw away what says another than their own',
+        'advertisement interval, which is also written in the packets (default 1s). Version 2 supports only whole seconds, and its routers discard advertisements with a different interval',
       ),
     password: z
       .string()
-      .regex(/^[ -~]{1,8}$/, `expected 1 to ${String(PASSWORD_BYTES)} characters of ASCII`)
+      .regex(/^[ -~]{1,8}$/, `expected 1 to ${String(PASSWORD_BYTES)} ASCII characters`)
       .optional()
       .describe(
-        'of version 2, where the routers have one (keepalived: auth_pass, of which 8 characters count); they throw adverts without it away',
+        'version 2 password (the first 8 characters of `auth_pass` in keepalived); routers that have a password discard advertisements without it',
       ),
     authentication: z
       .enum(['pass', 'ah'])
       .default('pass')
       .describe(
-        'how the password is shown, as the auth_type of keepalived: pass (the default) or ah, an authentication header, whose numbers only grow: routers that have heard the rogue throw away what others send with lower ones',
+        'authentication type, like `auth_type` in keepalived: `pass` (default) or `ah` (authentication header). AH sequence numbers must increase, so routers that accepted the rogue discard advertisements with lower numbers',
       ),
   })
   .superRefine(({ version, source, addresses, password, authentication }, context) => {
@@ -56,12 +58,12 @@ const schema: z.ZodType<VrrpAdvert> = z
       refuse('password', 'VRRP version 3 has no authentication');
     }
     if (authentication === 'ah' && password === undefined) {
-      refuse('authentication', 'needs the password that it is made with');
+      refuse('authentication', "'authentication: ah' needs 'password'");
     }
     if (version === 2 && familyOf(source) === 'ipv6')
-      refuse('source', 'VRRP version 2 has no IPv6');
+      refuse('source', "VRRP version 2 does not support IPv6; set 'version: 3'");
     if (addresses.some((one) => familyOf(one) !== familyOf(source))) {
-      refuse('addresses', 'are not of the family of the source');
+      refuse('addresses', "'addresses' and 'source' must have the same address family");
     }
   })
   .transform((given): VrrpAdvert => ({
@@ -80,7 +82,7 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   name: 'rogue-vrrp',
   acts: 'wire',
   about:
-    'VRRP adverts of a router that is not there, with a priority that beats the others: they fall silent, and nobody serves the virtual address.',
+    'Sends VRRP advertisements from a rogue router with a higher priority. The real master becomes a backup, and no router serves the virtual address.',
   schema,
   example: `rogue-vrrp:
   link: dci
@@ -88,14 +90,15 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   group: 51
   source: 10.0.0.9
   addresses: 10.0.0.1`,
-  knownBy: 'the master gives its address up; no router of the group on that LAN: inconclusive',
+  knownBy:
+    'the master must release the virtual address. If the LAN has no router with this VRID, the run is inconclusive',
   describe: ({ version, group, priority, source, intervalNs }) =>
     `VRRPv${version.toString()} group ${group.toString()} priority ${priority.toString()} from ${source}, ${everyText(intervalNs)}`,
   heeded: {
     ignored:
-      'a master of the group stayed one: it throws adverts away whose version, interval, authentication or addresses are not its own',
+      'the VRRP master did not step down: it discards advertisements with a different version, interval, authentication or address list',
     unheard:
-      'no router of its group was ever heard there: the group has another id, or is in another LAN or of the other IP version',
+      'no VRRP router with this VRID was seen on the LAN: check the VRID, the link and the IP version',
     load: async () => (await import('./rogue-vrrp-run.ts')).lookForDeposed,
   },
   asks: ({ intervalNs }) => sentDose(intervalNs),
@@ -112,6 +115,6 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   },
   longest: (params) => ({
     ns: params.isSigned === true ? MOST_SIGNED * params.intervalNs : Infinity,
-    hint: () => 'several steps, one after the other',
+    hint: () => 'split the fault into several consecutive steps',
   }),
 };

@@ -37,7 +37,7 @@ async function blackHoleIn(
   const show = [...ip(prefix), 'rule', 'show', 'to', prefix];
   const rules = async (): Promise<string> => shownOutput(await mustRun(node, show));
   if ((await rules()) !== '')
-    throw new Error(`${node.name}: ${prefix} has a rule: ${await rules()}`);
+    throw new Error(`${node.name} already has an ip rule for ${prefix}: ${await rules()}`);
   await undo.step({
     about: `${node.name}: ip rule del ${rule.join(' ')}`,
     act: () => mustRun(node, [...ip(prefix), 'rule', 'add', ...rule]).then(() => undefined),
@@ -46,7 +46,7 @@ async function blackHoleIn(
       node: markOf(node),
       argv: [...ip(prefix), 'rule', 'del', ...rule],
       rc: 0,
-      shown: `${node.name}: ${prefix} has no rule`,
+      shown: `${node.name}: the ip rule for ${prefix} is removed`,
       look: { argv: show, said: '' },
     },
   });
@@ -80,7 +80,7 @@ async function leakIn(
     return found.some(({ isOwn, neighbors }) => isOwn && neighbors.length > 0);
   };
   if (originatingLines(config, prefix).length > 0 || (await isAnnounced()))
-    throw new Error(`${node.name} announces ${prefix} already`);
+    throw new Error(`${node.name} already announces ${prefix}`);
   // without it only what is in the routing table is announced
   const unchecked: ConfigLine = { blocks: [router], text: 'no bgp network import-check' };
   const isChecked = !config.some(
@@ -90,7 +90,7 @@ async function leakIn(
   context.heeded(async () =>
     (await isAnnounced())
       ? undefined
-      : `${node.name} announced ${prefix} to nobody: no session was up, or a policy keeps it back (FRR: bgp ebgp-requires-policy)`,
+      : `${node.name} did not announce ${prefix} to any neighbor: no session was up, or a policy filtered the prefix (FRR: bgp ebgp-requires-policy)`,
   );
   return changeConfig(
     node,

@@ -22,12 +22,14 @@ const schema: z.ZodType<RouteParams> = z.strictObject({
   withdraw: prefix
     .optional()
     .describe(
-      'the node stops announcing this prefix, in all VRFs. BIRD gets an export rule. FRR loses its network, aggregate-address and static route lines, and stops redistributing the prefix into BGP. Any other node loses its kernel routes for the prefix',
+      'prefix that the node stops announcing, in all VRFs. In BIRD, chaos adds an export rule. In FRR, it removes the `network`, `aggregate-address` and static route lines, and stops redistribution of the prefix into BGP. On any other node, it deletes the kernel routes for the prefix',
     ),
-  leak: prefix.optional().describe("it announces a prefix that is not its own, by BGP ('network')"),
+  leak: prefix
+    .optional()
+    .describe('prefix that the node announces in BGP (with `network`) although it does not own it'),
   'black-hole': prefix
     .optional()
-    .describe('what it forwards there vanishes, while it goes on announcing it (ip rule)'),
+    .describe('prefix whose traffic the node drops (with `ip rule`) while it keeps announcing it'),
 });
 
 function refuse(params: RouteParams): Refusal | undefined {
@@ -36,7 +38,7 @@ function refuse(params: RouteParams): Refusal | undefined {
   );
   const [key] = keys;
   if (key === undefined || keys.length > 1) {
-    return { message: 'needs one of withdraw, leak, black-hole' };
+    return { message: "route needs exactly one of 'withdraw', 'leak' and 'black-hole'" };
   }
   const text = params[key] ?? '';
   const [network, host] = [networkOf(text), networkOf(hostOf(text))];
@@ -48,12 +50,11 @@ export const route: NodeFaultKind<RouteParams> = {
   name: 'route',
   acts: 'node',
   on: 'nodes',
-  about:
-    'A router withdraws a prefix, announces one that is not its own, or forwards into a black hole.',
+  about: 'Makes a router withdraw a prefix, leak a prefix, or black-hole the traffic for a prefix.',
   schema,
   example: 'route: { node: r1, withdraw: 10.0.3.0/24 }',
   knownBy:
-    'the configuration or the routing table shows it. When the fault ends, a withdrawn prefix must be gone from the advertisements of the node and from the routes of its neighbors, and a leaked prefix must be advertised; otherwise the run is inconclusive',
+    'chaos reads back the configuration or the routing table. When the fault ends, a withdrawn prefix must be gone from the advertisements of the node and from the routes of its neighbors, and a leaked prefix must be advertised. Otherwise the run is inconclusive',
   describe: ({ withdraw, leak, 'black-hole': hole }) =>
     withdraw !== undefined
       ? `withdraws ${withdraw}`

@@ -76,13 +76,13 @@ export async function withdrawIn(
     if (socket !== undefined) {
       throw new Error(`${node.name}: BIRD does not export ${prefix} to any neighbor`);
     }
-    throw new Error(`${node.name} neither announces ${prefix} nor has a route there`);
+    throw new Error(`${node.name} does not announce ${prefix} and has no route to it`);
   }
   context.heeded(() => {
     const isBack = (route: RouteMessage): boolean =>
       before.routes.some((each) => isSameRoute(each, route));
     if (isOff(node) || !routesTo(node, prefix).some(isBack)) return undefined;
-    return `the route to ${prefix} came back in ${node.name} before the fault ended`;
+    return `the route to ${prefix} reappeared in ${node.name} before the fault ended`;
   });
   return deleteRoutes(node, prefix, before.routes, context);
 }
@@ -104,7 +104,7 @@ async function whyNotWithdrawn(
 ): Promise<string | undefined> {
   if (isOff(node)) return undefined;
   const still = (to: readonly string[]): string =>
-    `${node.name} went on announcing ${prefix} to ${to.join(', ')}`;
+    `${node.name} kept announcing ${prefix} to ${to.join(', ')}`;
   const runsBird = birdSocket(node) !== undefined;
   const exports = runsBird ? await birdExportsOf(node, prefix) : [];
   if (exports.length > 0) return still(exports);

@@ -32,19 +32,19 @@ const schema: z.ZodType<StormParams> = z
       .enum(SORTS)
       .default('broadcast')
       .describe(
-        'broadcast (the default), multicast (a group that nobody has), unknown-unicast (an address that no switch knows), arp (requests for one address after the other)',
+        'frame type: `broadcast` (default), `multicast` (to a group without members), `unknown-unicast` (to an address that no switch has learned) or `arp` (requests for consecutive addresses)',
       ),
-    rate: rate({ min: 1, max: MOST_PER_SECOND }).describe('frames a second'),
+    rate: rate({ min: 1, max: MOST_PER_SECOND }).describe('frames per second'),
     size: size({ min: SHORTEST_FRAME_BYTES, max: LONGEST_FRAME_BYTES })
       .default(SHORTEST_FRAME_BYTES)
-      .describe('of a frame, from its addresses to its end, without FCS (default 60B)'),
+      .describe('frame size, including the Ethernet header but not the FCS (default 60B)'),
     'at-most': duration({ min: 1e6 })
       .default(30e9)
-      .describe('a step that lasts longer is refused (default 30s)'),
+      .describe('safety limit for the duration; a longer step is rejected (default 30s)'),
     'abort-above': count({ min: 1, max: 1e6 })
       .default(10)
       .describe(
-        'when each frame passes some segment so many times, the storm is stopped and its frames are taken out of every wire (default 10; without a loop no frame passes a segment twice)',
+        'safety limit for amplification (default 10). When each frame crosses one segment this many times, chaos stops the storm and removes its frames from all links. Without a loop, a frame crosses a segment only once',
       ),
   })
   .transform((given) => ({
@@ -60,13 +60,14 @@ export const storm: WireFaultKind<StormParams> = {
   name: 'storm',
   acts: 'wire',
   about:
-    'Frames that every switch floods, put on a wire at a rate: as from a broken port. How often they pass each segment is counted.',
+    'Injects a broadcast, multicast, unknown unicast or ARP storm, like a faulty port. Every switch floods these frames. chaos counts how often they cross each segment.',
   schema,
   example: "storm: { end: 'h1:eth1', direction: out, of: broadcast, rate: 2k/s, size: 100B }",
-  knownBy: 'frames are counted on every wire; a port that spanning tree had closed: inconclusive',
+  knownBy:
+    'chaos counts the frames on every link. If spanning tree blocks the port where the storm enters, the run is inconclusive',
   describe({ of, perSecond, bytes }) {
     const each = formatQuantity({ dimension: 'size', value: bytes });
-    return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })} of ${each}`;
+    return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })}, ${each} frames`;
   },
   storms: true,
   inLab(params, { topology }) {
@@ -74,10 +75,10 @@ export const storm: WireFaultKind<StormParams> = {
   },
   longest: ({ atMostNs }) => ({
     ns: atMostNs,
-    hint: (lasts) => `if it is meant, say so: at-most: ${lasts}`,
+    hint: (lasts) => `to allow a longer storm, set at-most: ${lasts}`,
   }),
   heeded: {
-    ignored: 'spanning tree had closed the port that it came to, and it went no further',
+    ignored: 'the storm did not spread, because spanning tree blocked the port where it entered',
     load: async () => (await import('./storm-run.ts')).lookForClosedPort,
   },
   asks: ({ perSecond }) => [{ quantity: 'sent', perSecond }],

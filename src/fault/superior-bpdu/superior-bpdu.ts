@@ -13,25 +13,27 @@ const schema: z.ZodType<ConfigBpdu> = z
   .strictObject({
     priority: count({ min: 0, max: 65535 })
       .default(0)
-      .describe('of the rogue root; 0, the default, is better than any other'),
+      .describe('bridge priority of the rogue root; 0 (default) is the best priority'),
     mac: senderMac()
       .default(ROGUE_MAC)
       .describe(
-        `of the rogue root: of equal priorities the lower address wins (default ${ROGUE_MAC})`,
+        `MAC address of the rogue root; with equal priorities, the lower address wins (default ${ROGUE_MAC})`,
       ),
     version: z
       .enum(['stp', 'rstp'])
       .default('stp')
-      .describe('stp (the default; Linux bridges) or rstp'),
-    hello: duration(HELLO).default(2e9).describe('time from one to the next (default 2s)'),
+      .describe('BPDU format: `stp` (default, used by Linux bridges) or `rstp`'),
+    hello: duration(HELLO).default(2e9).describe('interval between BPDUs (default 2s)'),
     'max-age': duration({ min: 6e9, max: 40e9 })
       .optional()
       .describe(
-        'that it tells the others to forget it after: at least 2 x (hello + 1s), at most 2 x (forward-delay - 1s) (default 20s, or what is nearest to it)',
+        'advertised max age, from 2 × (hello + 1s) to 2 × (forward-delay − 1s) (default: 20s, or the nearest allowed value)',
       ),
     'forward-delay': duration({ min: 4e9, max: 30e9 })
       .default(15e9)
-      .describe('that it gives to all of them as long as it is root (default 15s)'),
+      .describe(
+        'advertised forward delay, which all bridges use while the rogue is root (default 15s)',
+      ),
   })
   .transform((given, context) => {
     // IEEE 802.1D-1998 8.10.2: else the root is forgotten between two hellos, or ports open before the tree is known
@@ -41,9 +43,13 @@ const schema: z.ZodType<ConfigBpdu> = z
     const refuse = (path: string, message: string): void => {
       context.addIssue({ code: 'custom', path: [path], message });
     };
-    if (maxAge < least) refuse('max-age', `too short for this hello: at least ${seconds(least)}`);
+    if (maxAge < least)
+      refuse('max-age', `'max-age' must be at least ${seconds(least)} with this 'hello'`);
     else if (maxAge > most) {
-      refuse('forward-delay', `too short for this max-age: at least ${seconds(maxAge / 2 + 1e9)}`);
+      refuse(
+        'forward-delay',
+        `'forward-delay' must be at least ${seconds(maxAge / 2 + 1e9)} with this 'max-age'`,
+      );
     }
     return { ...given, 'max-age': maxAge };
   })
@@ -65,16 +71,17 @@ export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   name: 'superior-bpdu',
   acts: 'wire',
   about:
-    'BPDUs of a root bridge that is not there, better than the real one: the tree is built anew toward it, and again when it falls silent.',
+    'Sends superior BPDUs from a rogue root bridge. The spanning tree reconverges toward the rogue, and again after the BPDUs stop.',
   schema,
   example: 'superior-bpdu: { link: dci, toward: sw-b, priority: 0 }',
   knownBy:
-    'the switch at the end of the wire falls silent, as toward its root; no spanning tree: inconclusive',
+    'the switch at the end of the link must stop sending BPDUs on that port, as it does on a root port. If no switch runs spanning tree, the run is inconclusive',
   describe: ({ priority, mac, version, helloNs }) =>
     `${version} root ${priority.toString(16).padStart(4, '0')}.${mac}, ${everyText(helloNs)}`,
   heeded: {
-    ignored: 'the switch kept its root: another is better, or it guards the port',
-    unheard: 'no switch of the lab runs spanning tree',
+    ignored:
+      'the switch kept its root bridge: that root has a better bridge ID, or the port has a guard enabled',
+    unheard: 'no switch in the lab runs spanning tree',
     load: async () => (await import('./superior-bpdu-run.ts')).lookForNewRoot,
   },
   asks: ({ helloNs }) => sentDose(helloNs),

@@ -10,7 +10,9 @@ export interface TopologyChangeParams {
 
 const schema: z.ZodType<TopologyChangeParams> = z
   .strictObject({
-    every: duration({ min: 1e6 }).default(1e9).describe('time from one to the next (default 1s)'),
+    every: duration({ min: 1e6 })
+      .default(1e9)
+      .describe('interval between notifications (default 1s)'),
   })
   .transform(({ every }) => ({ everyNs: every }));
 
@@ -19,15 +21,15 @@ export const topologyChange: WireFaultKind<TopologyChangeParams> = {
   name: 'topology-change',
   acts: 'wire',
   about:
-    'Topology change notifications of a switch that is not there: as long as they come, all switches age their addresses fast and flood.',
+    'Sends STP topology change notifications (TCNs) from a rogue switch. While they arrive, all switches age out their MAC tables quickly and flood traffic.',
   schema,
   example: 'topology-change: { link: dci, toward: sw-a, every: 500ms }',
-  knownBy: 'the switch at the end of the wire acknowledges',
+  knownBy: 'the switch at the end of the link must acknowledge the notifications',
   describe: ({ everyNs }) => `topology change notification ${everyText(everyNs)}`,
   heeded: {
     ignored:
-      'the switch took no notice: it does so at a designated port alone, so not at one toward the root',
-    unheard: 'no switch of the lab runs spanning tree',
+      'the switch ignored the notifications: it accepts them only on a designated port, not on a port toward the root',
+    unheard: 'no switch in the lab runs spanning tree',
     load: async () => (await import('./topology-change-run.ts')).lookForAcknowledgement,
   },
   asks: ({ everyNs }) => sentDose(everyNs),

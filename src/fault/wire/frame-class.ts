@@ -7,7 +7,7 @@ import { textOrMap } from './text-or-map.ts';
 
 const protocol: z.ZodType<ProtocolClass> = z
   .enum(PROTOCOL_CLASSES)
-  .describe('frames of one protocol');
+  .describe('traffic class to match, such as `bgp` or `vrrp`');
 
 const anyAddress = z.union([z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()]);
 
@@ -19,7 +19,9 @@ const address = z
   )
   .describe('an IP address or prefix');
 
-const port = count({ min: 0, max: 65535 }).describe('of TCP, UDP or any protocol with ports');
+const port = count({ min: 0, max: 65535 }).describe(
+  'port number of TCP, UDP or another protocol with ports',
+);
 
 const flow = z
   .strictObject({
@@ -28,12 +30,12 @@ const flow = z
     protocol: z
       .enum(['tcp', 'udp', 'icmp'])
       .optional()
-      .describe('icmp is that of IPv4 and of IPv6'),
+      .describe('IP protocol; `icmp` matches both ICMP and ICMPv6'),
     'source-port': port.optional(),
     'destination-port': port.optional(),
   })
   .describe(
-    'frames from one side of a conversation to the other, as they travel: answers are another flow',
+    'match packets by address, protocol and port, in one direction only; the replies are a separate flow',
   )
   .transform((given): FlowClass => ({
     ...(given.source !== undefined && { source: given.source }),
@@ -56,12 +58,14 @@ export const frameClassKeys: {
   flow: flow.optional(),
   'larger-than': size({ min: 0, max: 65535 })
     .optional()
-    .describe('IP packets longer than this (the IP header counts, Ethernet does not)'),
+    .describe(
+      'match IP packets larger than this size, including the IP header but not the Ethernet header',
+    ),
   connections: z
     .enum(['new'])
     .optional()
     .describe(
-      'new: TCP segments that ask for a connection (SYN without ACK); connections that there are go on',
+      '`new` matches only TCP connection requests (SYN without ACK), so existing connections are not affected',
     ),
 };
 
@@ -92,7 +96,7 @@ export const matchSchema: z.ZodType<FrameClass> = textOrMap(
 ).transform((given, context) => {
   const match = typeof given === 'string' ? { protocol: given } : frameClassOf(given);
   const refusal = isEveryFrame(match)
-    ? { message: 'names no frames; give protocol, flow, larger-than or connections' }
+    ? { message: "'match' is empty; set protocol, flow, larger-than or connections" }
     : refuseFrameClass(match);
   if (refusal !== undefined) {
     const { message, path = [] } = refusal;
@@ -144,40 +148,41 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, ClassFacts>> = {
   bpdu: {
     ...FRAMES,
     about:
-      'spanning tree of customer and provider bridges, PVST+; not LLDP, which can use the same address',
+      'spanning tree BPDUs of customer and provider bridges, and PVST+; not LLDP, which can use the same address',
   },
-  lacp: { ...FRAMES, about: 'LACP of bonds: Ethernet type 0x8809, subtype 1' },
+  lacp: { ...FRAMES, about: 'LACP (EtherType 0x8809, subtype 1)' },
   vrrp: {
     ...ip(),
     about: "IP protocol 112, also behind an authentication header (keepalived's `auth_type AH`)",
   },
-  ospf: { ...ip(), about: 'versions 2 and 3' },
-  'ospf-hello': { ...ip(), about: 'their hellos alone' },
+  ospf: { ...ip(), about: 'OSPFv2 and OSPFv3' },
+  'ospf-hello': { ...ip(), about: 'OSPFv2 and OSPFv3 hello packets' },
   isis: { ...FRAMES, about: 'all IS-IS PDUs, including hellos that are padded to a jumbo MTU' },
   bfd: {
     ...ip('udp'),
     about:
-      'UDP ports 3784 (one hop), 3785 (echo), 4784 (several hops), 6784 (members of a LAG), 7784 (seamless BFD, both ways)',
+      'UDP ports 3784 (single-hop), 3785 (echo), 4784 (multihop), 6784 (LAG members) and 7784 (seamless BFD, both directions)',
   },
-  bgp: { ...ip('tcp'), about: 'TCP port 179, either way' },
-  arp: { ...FRAMES, about: 'ARP, gratuitous or not' },
-  'arp-request': { ...FRAMES, about: 'its requests, gratuitous ones too' },
-  'arp-reply': { ...FRAMES, about: 'its replies, gratuitous ones too' },
-  garp: { ...FRAMES, about: 'gratuitous ARP: the addresses of sender and target are the same' },
-  igmp: { ...ip(), version: 'IPv4', about: 'group membership of IPv4' },
-  mld: { ...ip(), version: 'IPv6', about: 'group membership of IPv6' },
-  ndp: { ...ip(), version: 'IPv6', about: 'neighbour discovery, ICMPv6 types 133 to 137' },
+  bgp: { ...ip('tcp'), about: 'TCP source or destination port 179' },
+  arp: { ...FRAMES, about: 'all ARP, including gratuitous ARP' },
+  'arp-request': { ...FRAMES, about: 'ARP requests, including gratuitous requests' },
+  'arp-reply': { ...FRAMES, about: 'ARP replies, including gratuitous replies' },
+  garp: { ...FRAMES, about: 'gratuitous ARP (the sender and target IP addresses are equal)' },
+  igmp: { ...ip(), version: 'IPv4', about: 'IPv4 multicast group membership' },
+  mld: { ...ip(), version: 'IPv6', about: 'IPv6 multicast group membership' },
+  ndp: { ...ip(), version: 'IPv6', about: 'IPv6 neighbor discovery (ICMPv6 types 133 to 137)' },
   corosync: {
     ...ip('udp'),
-    about: 'UDP ports 5404 to 5412: all eight links of knet, and the transports udp and udpu',
+    about:
+      'UDP ports 5404 to 5412, which cover all eight knet links and the udp and udpu transports',
   },
   icmp: {
     ...ip('icmp'),
-    about: 'ICMP and ICMPv6 without neighbour discovery: IPv6 goes on without it',
+    about: 'ICMP and ICMPv6, except neighbor discovery, so IPv6 keeps working',
   },
   dns: {
     ...ip('tcp', 'udp'),
-    about: 'port 53 of UDP and TCP, questions and answers',
+    about: 'DNS queries and responses (UDP and TCP port 53)',
   },
   dhcp: {
     ...ip('udp'),
@@ -185,7 +190,7 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, ClassFacts>> = {
   },
   vxlan: {
     ...ip('udp'),
-    about: 'UDP ports 4789 and 8472 (which Linux takes unless it is told one)',
+    about: 'UDP ports 4789 and 8472 (the Linux default)',
   },
   esp: {
     ...ip('udp'),
@@ -197,19 +202,19 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, ClassFacts>> = {
   ipv4: { isIp: true, version: 'IPv4', about: 'IPv4 packets' },
   ipv6: { isIp: true, version: 'IPv6', about: 'IPv6 packets' },
   broadcast: { isIp: true, about: 'frames to ff:ff:ff:ff:ff:ff' },
-  multicast: { isIp: true, about: 'frames to every other group address of Ethernet' },
+  multicast: { isIp: true, about: 'frames to any Ethernet group address except broadcast' },
 };
 
 /** Why no frame can be in the class, or undefined. The path is that of `frameClassKeys`. */
 export function refuseFrameClass(match: FrameClass): Refusal | undefined {
   const { protocol: named, flow: given, largerThanBytes } = match;
   if (named !== undefined && !FRAME_CLASSES[named].isIp && largerThanBytes !== undefined) {
-    const message = `${named} frames are no IP packets: larger-than does not apply`;
+    const message = `'larger-than' applies only to IP packets, not to ${named} frames`;
     return { message, path: ['larger-than'] };
   }
   if (match.opens === true && !isOfTcp(match)) {
     const what = given?.ipProtocol ?? named ?? '';
-    const message = `connections: new is of TCP; nothing tells the first packet of ${what} from others`;
+    const message = `'connections: new' applies only to TCP, not to ${what}`;
     return { message, path: ['connections'] };
   }
   const message = given && refuseFlow(named, given);
@@ -226,30 +231,30 @@ function isOfTcp({ protocol: named, flow: given }: FrameClass): boolean {
 
 function refuseFlow(named: ProtocolClass | undefined, flowOf: FlowClass): string | undefined {
   const { ipProtocol, source, destination, sourcePort, destinationPort } = flowOf;
-  if (Object.keys(flowOf).length === 0) return 'flow is empty';
+  if (Object.keys(flowOf).length === 0) return "'flow' is empty";
   const hasPorts = sourcePort !== undefined || destinationPort !== undefined;
   if (hasPorts && ipProtocol === 'icmp') return 'icmp has no ports';
   const [from, to] = [versionOf(source), versionOf(destination)];
   if (from !== undefined && to !== undefined && from !== to) {
-    return `the source is ${from} and the destination is ${to}: no packet is both`;
+    return `the source is ${from} but the destination is ${to}; use the same address family`;
   }
   if (named === undefined) return undefined;
   const addresses = from ?? to;
   if (isArp(named)) {
     if (hasPorts || ipProtocol !== undefined) {
-      return `${named} frames have no ports; a flow of them has a source and a destination only`;
+      return `${named} frames have no ports or IP protocol; set only 'source' and 'destination' in the flow`;
     }
     return addresses === 'IPv6' ? `${named} has no IPv6 addresses` : undefined;
   }
   const { isIp, version, transports } = FRAME_CLASSES[named];
-  if (!isIp) return `${named} frames have no addresses or ports of IP`;
+  if (!isIp) return `${named} frames have no IP addresses or ports`;
   if (version !== undefined && addresses !== undefined && version !== addresses) {
     return `${named} has no ${addresses} addresses`;
   }
   if (transports === undefined) return undefined;
   if (hasPorts && !transports.some((each) => each !== 'icmp')) return `${named} has no ports`;
   if (ipProtocol === undefined || transports.includes(ipProtocol)) return undefined;
-  return `${named} does not go over ${ipProtocol}`;
+  return `${named} does not run over ${ipProtocol}`;
 }
 
 function versionOf(host: string | undefined): 'IPv4' | 'IPv6' | undefined {

@@ -33,6 +33,6 @@ export function refuseFast(links: readonly TopologyLink[]): Refusal | undefined 
   const most = formatQuantity({ dimension: 'bit-rate', value: FASTEST_BIT_PER_SEC });
   const is = formatQuantity({ dimension: 'bit-rate', value: fast.rateBitPerSec });
   return {
-    message: `frames may go round on ${fast.id}, which has ${is}: give it a rate of at most ${most} in the lab (vars: {chaos: {rate: 2mbit}})`,
+    message: `frames may loop on link ${fast.id}, and its rate of ${is} is too high for that; set a rate of at most ${most} in the lab file (vars: {chaos: {rate: 2mbit}})`,
   };
 }

@@ -46,7 +46,10 @@ export function senderMac(): z.ZodType<string, string> {
       (text) => readMac(text) !== undefined,
       'expected a MAC address such as 02:ca:06:00:00:01',
     )
-    .refine((text) => !isGroup(text), 'is the address of a group: nobody sends from there');
+    .refine(
+      (text) => !isGroup(text),
+      'a multicast or broadcast MAC address cannot be a source address',
+    );
 }
 
 function isGroup(text: string): boolean {

@@ -6,6 +6,6 @@ export function addressChain(
 ): readonly ChainEvent[] {
   return log.changes(
     'holds',
-    ({ keys: [node], to }) => `${node} ${to === true ? 'took' : 'no longer held'} ${address}`,
+    ({ keys: [node], to }) => `${node} ${to === true ? 'acquired' : 'released'} ${address}`,
   );
 }

@@ -112,11 +112,11 @@ export class AddressReducer {
     const [least, most] = [Math.min(...counts), Math.max(...counts)];
     if (most > 1) {
       const who = rivals.find(({ length }) => length === most) ?? [];
-      this.#say('together', `${this.#have(who)}, and could meet: they are counted together; if VLANs or tunnels keep them apart, say which nodes count: nodes: [${who[0] ?? ''}]`); // prettier-ignore
+      this.#say('together', `${this.#have(who)} and appear to be in the same network, so they are counted together. If VLANs or tunnels separate them, list the nodes to observe: nodes: [${who[0] ?? ''}]`); // prettier-ignore
     }
     if (networks.length === 1) this.#notices.delete('apart');
     if (!this.#areSeveral || networks.length === 1) return together;
-    this.#say('apart', `${this.#have(holders)}, in networks that do not meet: each is counted for itself; to watch one of them, name its nodes: nodes: [${first}]`); // prettier-ignore
+    this.#say('apart', `${this.#have(holders)} in separate networks, so each network is counted separately. To observe only one network, list its nodes: nodes: [${first}]`); // prettier-ignore
     if (most === 0) return together;
     // of one network nobody has it, and of another one somebody: there is no word for both
     if (least === 0) return { count: null, holder: null };

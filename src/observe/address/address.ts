@@ -16,11 +16,11 @@ export interface AddressParams {
 /** A floating address, whoever moves it: a cluster manager, keepalived, an operator. */
 export const address: ObserverKind<AddressParams> = {
   name: 'address',
-  about: 'which nodes hold an IP address, whoever gave it to them',
+  about: 'tracks which nodes hold an IP address, regardless of which program assigned it',
   schema: z.strictObject({
-    address: z.union([z.ipv4(), z.ipv6()]).describe('the address, without a prefix length'),
+    address: z.union([z.ipv4(), z.ipv6()]).describe('IP address, without a prefix length'),
     nodes: names.describe(
-      'the nodes that count, wherever they are (default: all, each network for itself: LANs that no bridge or tunnel joins; VLANs of a LAN count as one network)',
+      'nodes to observe, counted together (default: all nodes, counted separately for each network). LANs are separate networks if no bridge or tunnel joins them. All VLANs of a LAN count as one network',
     ),
   }),
   example: 'floating: { address: { address: 10.0.10.100 } }',
@@ -36,8 +36,8 @@ export const address: ObserverKind<AddressParams> = {
         unit: 'nodes',
         range: { min: 0, max: nodes.length, isInteger: true },
         about:
-          `nodes that have ${params.address} on an interface that is up with carrier` +
-          (params.nodes === undefined ? ', in the network where most do' : ''),
+          `number of nodes that have ${params.address} on an interface that is up and has carrier` +
+          (params.nodes === undefined ? ', in the network with the most holders' : ''),
       },
       {
         ...event,

@@ -1,7 +1,7 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
 const OWNERS = new Map([
-  ['other', 'a MAC address of no node'],
+  ['other', 'an unknown MAC address'],
   ['several', 'several nodes'],
 ]);
 const PORTS = new Map([
@@ -19,13 +19,13 @@ export function arpChain(
   return [
     ...log.changes('owner', ({ keys: [host], to }) =>
       to === 'none'
-        ? `${host} no longer had a MAC address for ${address}`
-        : `${host} had ${address} at ${OWNERS.get(String(to)) ?? to}`,
+        ? `${host} lost its neighbor entry for ${address}`
+        : `${host} resolved ${address} to ${OWNERS.get(String(to)) ?? to}`,
     ),
     ...log.changes('port', ({ keys: [node], to }) =>
       to === 'none'
-        ? `${node} forgot ${mac}`
-        : `${node} had ${mac} behind ${PORTS.get(String(to)) ?? to}`,
+        ? `${node} removed ${mac} from its MAC table`
+        : `${node} learned ${mac} on ${PORTS.get(String(to)) ?? to}`,
     ),
   ];
 }

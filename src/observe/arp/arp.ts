@@ -25,18 +25,22 @@ export interface ArpParams {
 export const arp: ObserverKind<ArpParams> = {
   name: 'arp',
   about:
-    'who answers for an address as each host sees it (ARP, IPv6 neighbour discovery), and the MAC tables of switches',
+    'tracks how each host resolves an IP address (ARP or IPv6 neighbor discovery), and the MAC tables of switches',
   schema: z.strictObject({
     address: z
       .union([z.ipv4(), z.ipv6()])
       .optional()
-      .describe('the address, without a prefix length (default: only switches are watched)'),
-    nodes: names.describe('the hosts whose neighbour caches count (default: all but bridges)'),
+      .describe('IP address, without a prefix length (default: observe only the switches)'),
+    nodes: names.describe(
+      'hosts whose neighbor caches are observed (default: all nodes except bridges)',
+    ),
     mac: z
       .string()
       .optional()
-      .describe('a MAC address to follow through the switches, or an endpoint such as h1:eth1'),
-    bridges: names.describe('the switches (default: all bridges)'),
+      .describe(
+        'MAC address to track in the switches, or an endpoint such as `h1:eth1` to use its MAC address',
+      ),
+    bridges: names.describe('switches to observe (default: all bridges)'),
   }),
   example: "gateway: { arp: { address: 10.0.10.1, mac: 'fw-a:eth1' } }",
   better: {
@@ -90,31 +94,31 @@ function hostSignals(id: string, params: ArpParams, topology: Topology): readonl
       valueType: 'boolean',
       unit: '',
       resolutionNs: EVENT_RESOLUTION_NS,
-      about: `more than one has ${address}, or is taken for its owner by a host`,
+      about: `more than one node has ${address} or appears as its owner in a neighbor cache`,
     },
     {
       ...count(
         `${id}.misled`,
         'hosts',
-        `hosts that send what is for ${address} to somebody who does not have it`,
+        `number of hosts that resolve ${address} to a node that does not have it`,
       ),
       range: { min: 0, max: watchedHosts(params, topology).length, isInteger: true },
     },
     count(
       `${id}.moves`,
       'moves',
-      `how often a host learned another MAC address for ${address}, since the start`,
+      `number of times that any host learned a different MAC address for ${address}, since the start`,
     ),
     ...watchedHosts(params, topology).flatMap((host) => [
       state(
         instance(`${id}.owner`, host),
         owners,
-        `whose MAC address ${host} has for ${address}; 'other': that of no node`,
+        `the node that ${host} resolves ${address} to; 'other' if the MAC address belongs to no node`,
       ),
       count(
         instance(`${id}.moves`, host),
         'moves',
-        `how often ${host} learned another MAC address for ${address}, since the start`,
+        `number of times that ${host} learned a different MAC address for ${address}, since the start`,
       ),
     ]),
   ];
@@ -126,17 +130,17 @@ function switchSignals(id: string, params: ArpParams, topology: Topology): reado
       count(
         instance(`${id}.macs`, node),
         'addresses',
-        `MAC addresses of others in the table of ${node}`,
+        `number of non-local addresses in the MAC table of ${node}`,
       ),
       count(
         instance(`${id}.mac-moves`, node),
         'moves',
-        `how often one of them went to another port of ${node}, since the start`,
+        `number of times that a MAC address moved to another port of ${node}, since the start`,
       ),
     ];
     if (params.mac === undefined) return table;
     const ports = statesOf(endpointsOf(topology, node).map((end) => end.interface));
-    const about = `behind which port ${node} has ${params.mac}; 'other': a tunnel or a bond`;
+    const about = `the port where ${node} learned ${params.mac}; 'other' for a tunnel or a bond`;
     return [...table, state(instance(`${id}.port`, node), ports, about)];
   });
 }
@@ -158,7 +162,7 @@ function refuseMac(params: ArpParams, topology: Topology): Refusal | undefined {
   if (mac === undefined || followedMac(params, topology) !== undefined) return undefined;
   return {
     path: ['mac'],
-    message: `'${mac}' is no end of a link and no MAC address`,
+    message: `'${mac}' is neither a link endpoint nor a MAC address`,
     near: nearName(mac, endpoints(topology).map(endpointName)),
   };
 }
@@ -169,20 +173,21 @@ function refuseIdle(params: ArpParams, topology: Topology): Refusal | undefined 
   if (address === undefined && nodes !== undefined) {
     return {
       path: ['nodes'],
-      message: 'hosts are watched for one address',
-      expected: "'address' beside it",
+      message: "'nodes' applies only when an address is observed",
+      expected: "'address' next to 'nodes'",
     };
   }
   if (address !== undefined && watchedHosts(params, topology).length === 0) {
     return {
       path: ['address'],
-      message: 'every node of the lab is a bridge',
-      expected: "'nodes' that names the hosts",
+      message: 'there are no hosts to observe, because every node in the lab is a bridge',
+      expected: "'nodes' with a list of hosts",
     };
   }
   if (watchedSwitches(params, topology).length > 0) return undefined;
   const message = 'the lab has no bridge';
-  if (mac !== undefined) return { path: ['mac'], message, expected: "'bridges' that names them" };
+  if (mac !== undefined)
+    return { path: ['mac'], message, expected: "'bridges' with a list of switches" };
   return address === undefined ? { message, expected: "'address' or 'bridges'" } : undefined;
 }
 

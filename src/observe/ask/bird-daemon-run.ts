@@ -152,8 +152,8 @@ export class BirdDaemon {
     const { mayDebug } = this.#context;
     const isEchoed = mayDebug && !(await this.#ask(connection, ECHO)).isError;
     const whyNot = mayDebug
-      ? 'this BIRD does not echo its log'
-      : 'the lab was already running, so its debugs are left alone';
+      ? 'this BIRD version does not echo its log'
+      : 'chaos does not change the debug settings of an existing lab';
     for (const protocol of this.#protocols) protocol.onConnected(isEchoed ? undefined : whyNot);
     return isEchoed;
   }

@@ -67,7 +67,7 @@ export function instanceRows(
     const [, name] = /^(\S+):(?: is not up)?$/.exec(line) ?? [];
     if (name !== undefined) instance = name;
     else if (line.trim() !== '' && !line.startsWith(heading)) {
-      throw new Unsupported(`lists a neighbour of ${instance} in an unknown format`);
+      throw new Unsupported(`lists a neighbor of ${instance} in an unknown format`);
     }
     return [];
   });

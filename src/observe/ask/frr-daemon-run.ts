@@ -194,7 +194,7 @@ export class FrrDaemon {
     this.#hasAnswered = true;
     const whyUnlogged = this.#context.mayDebug
       ? await this.#listen(connection, path)
-      : 'the lab was already running, so its debugs are left alone';
+      : 'chaos does not change the debug settings of an existing lab';
     if (this.#table !== undefined) this.#table.isLogged = whyUnlogged === undefined;
     if (whyUnlogged !== undefined) this.#context.onUnlogged(this.#dialect.protocol, whyUnlogged);
     this.#isTableDue = true;
@@ -215,7 +215,9 @@ export class FrrDaemon {
     }
     const [version = '?'] = /\d+\.\d+/.exec(await this.#ask(connection, 'show version')) ?? [];
     if (fd === null) return `FRR ${version} has no live log`;
-    return isKnownRelease(version) ? undefined : `the log of FRR ${version} is not known`;
+    return isKnownRelease(version)
+      ? undefined
+      : `the log format of FRR ${version} is not supported`;
   }
 
   async #askTable(

@@ -15,9 +15,9 @@ export function refuseFrrNodes(
   named: readonly string[] | undefined,
   topology: Topology,
 ): Refusal | undefined {
-  if (frrNodes(named, topology).length === 0) return { message: 'no node of the lab runs FRR' };
+  if (frrNodes(named, topology).length === 0) return { message: 'no node in the lab runs FRR' };
   return refuseNodes(named, topology, ['nodes'], (node) =>
-    runsFrr(node) ? undefined : `'${node.name}' runs no FRR (its image is '${node.image}')`,
+    runsFrr(node) ? undefined : `'${node.name}' does not run FRR (its image is '${node.image}')`,
   );
 }
 

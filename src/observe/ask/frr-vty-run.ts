@@ -58,7 +58,8 @@ export class FrrVty {
 
   /** Null when there is no daemon, or it went away before it had answered. */
   query(command: string): Promise<VtyAnswer | null> {
-    if (this.#waiting !== null) throw new Error(`a query is under way on ${this.#path()}`);
+    if (this.#waiting !== null)
+      throw new Error(`a query is already in progress on ${this.#path()}`);
     return new Promise((resolve) => {
       this.#waiting = { resolve };
       this.#socket ??= this.#open();

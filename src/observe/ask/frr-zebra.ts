@@ -10,7 +10,7 @@ export const zebra: FrrDialect = {
       stage: 'in-zebra',
       line: /^zebra message\[ZEBRA_(ROUTE|REMOTE_MACIP|REMOTE_VTEP)_(ADD|DEL)/,
       what: ([, thing, act]) =>
-        `${thing === 'ROUTE' ? 'a route' : 'an EVPN route'} was ${act === 'ADD' ? 'handed to' : 'withdrawn from'} zebra`,
+        `${thing === 'ROUTE' ? 'a route' : 'an EVPN route'} was ${act === 'ADD' ? 'sent to' : 'withdrawn from'} zebra`,
     },
   ],
   timers: { 'show work-queues': [queueTimer('route queue', 'route_node processing')] },

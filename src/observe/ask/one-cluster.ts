@@ -35,7 +35,7 @@ export function severalClusters(
   if (first === undefined || others.length === 0) return undefined;
   const each = clusters.map(({ daemon, members }) => `${namesOf(members)} (${daemon})`);
   return {
-    message: `these are several clusters: ${each.join('; ')}; say which one is meant: nodes: [${namesOf(first.members)}]`,
+    message: `the nodes form several clusters: ${each.join('; ')}; list the members of one cluster: nodes: [${namesOf(first.members)}]`,
   };
 }
 
@@ -45,7 +45,7 @@ export function differentClusters(members: readonly Membership[]): string | unde
   const [first = [], ...others] = clusters;
   if (others.length === 0) return twinsIn(first);
   const each = clusters.map(namesOf).join(' and ');
-  return `${each} are different clusters; name the members of one: nodes: [${namesOf(first)}]`;
+  return `${each} are different clusters; list the members of one cluster: nodes: [${namesOf(first)}]`;
 }
 
 /** Two that are called alike: clusters that were set up alike, in networks that do not know each other. */
@@ -53,7 +53,7 @@ function twinsIn(members: readonly Membership[]): string | undefined {
   for (const [i, { node, self }] of members.entries()) {
     const twin = members.slice(0, i).find((each) => self !== undefined && each.self === self);
     if (twin === undefined) continue;
-    return `${twin.node} and ${node} are both member ${self ?? ''} of their cluster, so there are several; name the members of one: nodes: [...]`;
+    return `${twin.node} and ${node} both have the member ID ${self ?? ''}, so they are in different clusters; list the members of one cluster: nodes: [...]`;
   }
   return undefined;
 }

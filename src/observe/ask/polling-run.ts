@@ -77,7 +77,7 @@ export function startPolling<Seen>(
       const silent = daemons.filter(
         ({ isKnown, unsupported }) => !isKnown && unsupported === undefined,
       );
-      return [...unknowns.all, ...silent.map(({ node }) => `${node} gives no answer`)];
+      return [...unknowns.all, ...silent.map(({ node }) => `${node} does not respond`)];
     },
     stop() {
       isStopped = true;

@@ -17,12 +17,12 @@ export function refuseRouterNodes(
   topology: Topology,
 ): Refusal | undefined {
   if (routerNodes(named, topology).length === 0) {
-    return { message: 'no node of the lab runs FRR or BIRD' };
+    return { message: 'no node in the lab runs FRR or BIRD' };
   }
   return refuseNodes(named, topology, ['nodes'], (node) =>
     isRouter(node)
       ? undefined
-      : `'${node.name}' runs no FRR or BIRD (its image is '${node.image}')`,
+      : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,
   );
 }
 

@@ -284,6 +284,6 @@ function warn(listener: Listener, node: string, why: string): void {
   listener.isWarned = true;
   const { context, pollNs } = listener;
   context.limitResolution(pollNs);
-  const message = `${context.id}: times are only as exact as \`poll\`: ${why}`;
+  const message = `${context.id}: the time resolution is limited to the \`poll\` interval, because ${why}`;
   context.emit(context.room.now(), { type: 'notice', node, message });
 }

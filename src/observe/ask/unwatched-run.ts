@@ -27,7 +27,7 @@ export function findUnwatched(
       const node = others.find(runs);
       if (node === undefined) continue;
       onFound(
-        `${node.name} runs ${daemon} but is not observed, so the totals are unknown. List the nodes that count in \`nodes\``,
+        `${node.name} runs ${daemon} but is not observed, so the totals are unknown. List the nodes to observe in \`nodes\``,
         context.room.now(),
       );
     }

@@ -5,7 +5,7 @@ export function bfdChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...neighborChain(log, 'BFD session', 'up'),
     ...log.changes('diagnostic', ({ keys: [node, peer], to }) =>
-      to === 'none' ? undefined : `the diagnostic of ${node} for ${peer} was ${to}`,
+      to === 'none' ? undefined : `${node} reported BFD diagnostic ${to} for ${peer}`,
     ),
   ];
 }

@@ -34,10 +34,10 @@ export type Diagnostic = (typeof DIAGNOSTICS)[number];
 
 export const bfd: ObserverKind<BfdParams> = {
   name: 'bfd',
-  about: 'BFD sessions, their detection times, and why they went down',
+  about: 'tracks BFD sessions, their detection times, and why they went down',
   schema: z.strictObject({
     nodes: names.describe(
-      'the routers (default: all that run FRR or BIRD, with a `state` for those that a network joins)',
+      'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
     ),
     poll: poll('daemon'),
   }),
@@ -56,13 +56,14 @@ export const bfd: ObserverKind<BfdParams> = {
       path: `${id}.sessions`,
       valueType: 'count',
       unit: 'sessions',
-      about: 'sessions that are Up at both ends (at one, where the other is not watched)',
+      about:
+        'number of sessions that are Up at both ends (at one end, if the peer is not observed)',
     },
     {
       ...LOGGED,
       path: `${id}.up`,
       valueType: 'boolean',
-      about: 'every session that a router has, or that was Up before, is Up in that way',
+      about: 'all sessions are Up, including every session that was Up earlier',
     },
     ...bfdPairs(params, topology).flatMap(([from, to]): SignalSpec[] => [
       ...pairSignals(id, [from, to], 'session', BFD_STATES),
@@ -71,14 +72,14 @@ export const bfd: ObserverKind<BfdParams> = {
         path: instance(`${id}.diagnostic`, from, to),
         valueType: 'state',
         states: DIAGNOSTICS,
-        about: `the diagnostic with which ${from} last lost its session with ${to}`,
+        about: `the diagnostic code from the last time that ${from} lost its session with ${to}`,
       },
       {
         path: instance(`${id}.detection-time`, from, to),
         valueType: 'duration',
         unit: 'ms',
         resolutionNs: params.poll,
-        about: `how long ${from} waits for a control packet of ${to}, as negotiated; unknown unless Up`,
+        about: `negotiated time that ${from} waits for a control packet from ${to}; unknown unless the session is Up`,
       },
     ]),
   ],

@@ -69,7 +69,7 @@ export const birdBfd: BirdDialect<BirdBfdSession> = {
     reader: () => changeOf,
   },
   // BFD has a thread of its own, and only messages of the main thread are echoed
-  unlogged: { why: 'BIRD does not announce the changes of BFD sessions', hasFlapped },
+  unlogged: { why: 'BIRD does not report BFD state changes as they happen', hasFlapped },
   steps: [],
   timers: {
     [SESSIONS]: [

@@ -8,12 +8,12 @@ export function bgpChain(
   return [
     ...neighborChain(log, 'BGP session', 'established'),
     ...log.changes('reason', ({ keys: [node, peer], to }) =>
-      to === 'none' ? undefined : `the reason of ${node} for losing ${peer} was ${to}`,
+      to === 'none' ? undefined : `${node} reported why its session with ${peer} went down: ${to}`,
     ),
     ...log.changes('via', ({ keys: [node], to }) =>
       to === 'none'
         ? `${node} had no path to ${prefix}`
-        : `${node} had its best path to ${prefix} from ${to}`,
+        : `${node} selected the path from ${to} as best for ${prefix}`,
     ),
   ];
 }

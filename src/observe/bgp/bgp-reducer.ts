@@ -121,14 +121,14 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     if (neighbor === null) return node;
     const [first, ...others] = this.#peers.candidates(node, neighbor);
     if (first !== undefined && others.length === 0) return first;
-    const sender = neighbor.address ?? neighbor.interface ?? 'a neighbour';
+    const sender = neighbor.address ?? neighbor.interface ?? 'a neighbor';
     const which =
       first === undefined
-        ? 'is not another node of the lab'
+        ? 'is not another node in the lab'
         : `could be ${[first, ...others].join(' or ')}`;
     this.#reportUnknown(
       `via of ${node}`,
-      `${node} has its best path from ${sender}, which ${which}`,
+      `${node} learned its best path from ${sender}, which ${which}`,
     );
     return null;
   }

@@ -51,15 +51,15 @@ const vrfName = z.string().regex(/^(?!all$)[\w.-]+$/, 'expected the name of one 
 
 export const bgp: ObserverKind<BgpParams> = {
   name: 'bgp',
-  about: 'BGP sessions, by the word of the daemons at both ends',
+  about: 'tracks BGP sessions as the daemons at both ends report them',
   schema: z.strictObject({
     nodes: names.describe(
-      'the routers (default: all that run FRR or BIRD, with a `state` for those that a network joins)',
+      'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
     ),
     prefix: z
       .union([z.cidrv4(), z.cidrv6()], 'expected a prefix such as 10.0.0.0/24 or 2001:db8::/48')
       .optional()
-      .describe('a unicast prefix whose best path at each router is watched'),
+      .describe('unicast prefix whose best path is tracked on each router'),
     vrf: z
       .union(
         [vrfName, z.record(z.string(), vrfName)],
@@ -67,7 +67,7 @@ export const bgp: ObserverKind<BgpParams> = {
       )
       .optional()
       .describe(
-        'the VRF of `prefix`: a name, or names by router such as `{ pe1: red }` (default: the default VRF)',
+        'VRF of `prefix`: one name, or a name per router such as `{ pe1: red }` (default: the default VRF)',
       ),
     poll: poll('daemon'),
   }),
@@ -93,14 +93,14 @@ export const bgp: ObserverKind<BgpParams> = {
         valueType: 'count',
         unit: 'sessions',
         about:
-          'sessions that are Established at both ends (at one, where the other is not watched)',
+          'number of sessions that are Established at both ends (at one end, if the peer is not observed)',
       },
       {
         ...LOGGED,
         path: `${id}.established`,
         valueType: 'boolean',
         about:
-          'every configured session, and every dynamic session that was Established before, is Established in that way',
+          'all configured sessions are Established, and so is every dynamic session that was Established earlier',
       },
       ...routerPairs(params, topology).flatMap((pair) => sessionSignals(id, pair, params.poll)),
       ...prefixSignals(id, params, topology),
@@ -134,7 +134,7 @@ function refusePrefix({ prefix }: BgpParams): Refusal | undefined {
   if (prefix === undefined || !hasHostBits(prefix)) return undefined;
   return {
     path: ['prefix'],
-    message: `'${prefix}' has bits beyond its length`,
+    message: `'${prefix}' has host bits set`,
     expected: `${networkOf(prefix)} or ${networkOf(hostOf(prefix))}`,
   };
 }
@@ -178,12 +178,12 @@ function sessionSignals(
     {
       ...prefixes,
       path: instance(`${id}.received`, from, to),
-      about: `prefixes that ${from} has accepted from ${to}`,
+      about: `number of prefixes that ${from} has accepted from ${to}`,
     },
     {
       ...prefixes,
       path: instance(`${id}.sent`, from, to),
-      about: `prefixes that ${from} advertises to ${to}`,
+      about: `number of prefixes that ${from} advertises to ${to}`,
     },
   ];
 }
@@ -199,28 +199,28 @@ function prefixSignals(id: string, params: BgpParams, topology: Topology): reado
       path: instance(`${id}.paths`, node),
       valueType: 'count',
       unit: 'paths',
-      about: `valid paths of ${node} to ${prefix}, including stale paths but not dampened ones`,
+      about: `number of valid paths from ${node} to ${prefix}, including stale paths but not dampened paths`,
     },
     {
       ...polled,
       path: instance(`${id}.stale-paths`, node),
       valueType: 'count',
       unit: 'paths',
-      about: `paths of ${node} to ${prefix} that graceful restart retains for a lost session`,
+      about: `number of paths from ${node} to ${prefix} that graceful restart retains for a lost session`,
     },
     {
       ...polled,
       path: instance(`${id}.via`, node),
       valueType: 'state',
       states: sources,
-      about: `the router from which ${node} has its best path to ${prefix}; itself for its own route`,
+      about: `the router from which ${node} learned its best path to ${prefix}; ${node} itself for a local route`,
     },
     {
       ...polled,
       path: instance(`${id}.as-path-length`, node),
       valueType: 'count',
       unit: 'hops',
-      about: `length of the AS path from ${node} to ${prefix}; unknown while it has none`,
+      about: `length of the AS path from ${node} to ${prefix}; unknown while there is no path`,
     },
   ]);
 }

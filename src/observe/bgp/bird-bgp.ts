@@ -55,7 +55,7 @@ function parseSessions(answer: string): readonly BirdBgpSession[] {
     const { name, text } = instance;
     if (fieldOf(text, 'Neighbor range') !== undefined) return [];
     const neighbor = neighborOf(instance);
-    if (neighbor?.address === undefined) throw new Unsupported(`shows no neighbour for ${name}`);
+    if (neighbor?.address === undefined) throw new Unsupported(`shows no neighbor for ${name}`);
     const { address, vrf = '' } = neighbor;
     return {
       name,

@@ -4,10 +4,10 @@ import type { ChainEvent, ChainLog } from '../chain.ts';
 export function conntrackChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...log.changes('invalid', ({ keys: [node], from }) =>
-      from === 0 ? `${node} had counted its first packets that fitted no connection` : undefined,
+      from === 0 ? `${node} counted its first invalid packets` : undefined,
     ),
     ...log.changes('survived', ({ from }) =>
-      from === 0 ? 'a session had gone on through the other firewall' : undefined,
+      from === 0 ? 'a session continued through the other firewall' : undefined,
     ),
   ];
 }

@@ -56,7 +56,7 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
     .filter((node) => !countsPackets(lab.node(node)))
     .map(
       (node) =>
-        `${node} counts no packets of connections: set its sysctl net.netfilter.nf_conntrack_acct to 1`,
+        `${node} has conntrack accounting disabled: set its sysctl net.netfilter.nf_conntrack_acct to 1`,
     );
   if (uncounted.length > 0) reducer.onUncounted();
   for (const why of uncounted) {
@@ -126,8 +126,8 @@ function readInvalid(node: StartedNode): number {
   try {
     return node.inNet(countInvalidPackets);
   } catch (cause) {
-    const message = `the kernel does not tell which connections ${node.name} tracks: ${messageOf(cause)}`;
-    const hint = '--kernel embedded, or as root: modprobe nf_conntrack_netlink';
+    const message = `cannot read the conntrack table of ${node.name}: ${messageOf(cause)}`;
+    const hint = 'use --kernel embedded, or run modprobe nf_conntrack_netlink as root';
     throw new ChaosError('cannot-run-here', message, { cause, hint });
   }
 }

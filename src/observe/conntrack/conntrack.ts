@@ -18,11 +18,13 @@ export interface ConntrackParams {
 export const conntrack: ObserverKind<ConntrackParams> = {
   name: 'conntrack',
   about:
-    'the connections that firewalls track, how far one of a pair lags behind, and which sessions survive a takeover',
+    'tracks the conntrack tables of firewalls, the synchronization lag within a pair, and the sessions that survive a failover',
   schema: z.strictObject({
-    pair: names.describe('two nodes that should have the same sessions in their kernels'),
+    pair: names.describe(
+      'two nodes whose kernel conntrack tables should contain the same sessions',
+    ),
     nodes: names.describe(
-      'nodes to watch beside them (default without a pair: those of the image chaos/firewall)',
+      'additional nodes to observe (default without `pair`: all nodes with the image chaos/firewall)',
     ),
     poll: poll('kernel'),
   }),
@@ -40,17 +42,17 @@ export const conntrack: ObserverKind<ConntrackParams> = {
       count(
         instance(`${id}.entries`, node),
         'entries',
-        `connections that ${node} tracks, its own too`,
+        `number of conntrack entries on ${node}, including its own connections`,
       ),
       count(
         instance(`${id}.sessions`, node),
         'sessions',
-        `established TCP connections of others that ${node} tracks`,
+        `number of established TCP connections between other hosts that ${node} tracks`,
       ),
       count(
         instance(`${id}.invalid`, node),
         'packets',
-        `packets that fitted no connection of ${node} and could begin none, since the start`,
+        `number of packets that ${node} classified as invalid (neither part of a connection nor the start of one), since the start`,
         params.poll,
       ),
     ]),
@@ -78,19 +80,19 @@ export function trackingNodes(
 function pairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): readonly SignalSpec[] {
   if (pair === undefined) return [];
   return [
-    count(`${id}.missing`, 'sessions', 'sessions that only one of the pair has'),
+    count(`${id}.missing`, 'sessions', 'number of sessions that only one node of the pair has'),
     {
       path: `${id}.lag`,
       valueType: 'duration',
       unit: 'ms',
       resolutionNs: EVENT_RESOLUTION_NS,
       about:
-        'how long the oldest of them has been missing when that ends, or at the next poll; 0 without any',
+        'how long the oldest missing session has been missing, updated when that ends or at the next poll; 0 if none is missing',
     },
     count(
       `${id}.survived`,
       'sessions',
-      'sessions that each of the pair has forwarded in both directions, since the start',
+      'number of sessions that both nodes of the pair have forwarded in both directions, since the start',
       pollNs,
     ),
   ];
@@ -110,7 +112,7 @@ function refuseTooFew(params: ConntrackParams, topology: Topology): Refusal | un
   if (pair !== undefined && (pair.length !== 2 || pair[0] === pair[1])) {
     return {
       path: ['pair'],
-      message: `[${pair.join(', ')}] is no pair`,
+      message: `[${pair.join(', ')}] is not a valid pair`,
       expected: 'two different nodes',
     };
   }

@@ -91,7 +91,7 @@ function bodySummary({ body, sourceMac }: Frame): string {
     case 'vrrp':
       return `VRRPv${body.version} vrid ${body.vrid} prio ${body.priority} from ${body.source}`;
     case 'ospf': {
-      const heard = body.packetType === 'hello' ? `, hears ${list(body.neighbors)}` : '';
+      const heard = body.packetType === 'hello' ? `, neighbors: ${list(body.neighbors)}` : '';
       return `OSPF${body.version === 3 ? 'v3' : ''} ${body.packetType} of ${body.routerId} area ${body.area} from ${body.source}${heard}`;
     }
     case 'arp':
@@ -123,5 +123,5 @@ function arpSummary(body: Extract<FrameBody, { protocol: 'arp' }>): string {
 }
 
 function list(names: readonly string[]): string {
-  return names.length === 0 ? 'nobody' : names.join(' ');
+  return names.length === 0 ? 'none' : names.join(' ');
 }

@@ -93,7 +93,7 @@ export const isisd: FrrDialect<IsisAdjacency> = {
     parse: parseIsisAdjacencies,
     keyOf: ({ name }) => name,
     nameOf: (row) =>
-      `${row.lan ? `level-${row.lan.level} ` : ''}neighbour ${row.system} on ${row.interface}`,
+      `${row.lan ? `level-${row.lan.level} ` : ''}neighbor ${row.system} on ${row.interface}`,
     reader: () => changeOf,
     isUnbroken: hasUptime,
     uptimeErrorNs: 2 * SECONDS,

@@ -19,9 +19,9 @@ export type AdjacencyState = (typeof ADJACENCY_STATES)[number];
 
 export const isis: ObserverKind<IsisParams> = {
   name: 'isis',
-  about: 'IS-IS adjacencies, by the word of the daemons at both ends',
+  about: 'tracks IS-IS adjacencies as the daemons at both ends report them',
   schema: z.strictObject({
-    nodes: names.describe('the routers (default: all that run FRR)'),
+    nodes: names.describe('routers to observe (default: all nodes that run FRR)'),
     poll: poll('daemon'),
   }),
   example: 'core: { isis: {} }',
@@ -33,13 +33,13 @@ export const isis: ObserverKind<IsisParams> = {
       valueType: 'count',
       unit: 'adjacencies',
       about:
-        'adjacencies that are Up at both ends (at one, where the other is not watched); on a LAN each level counts',
+        'number of adjacencies that are Up at both ends (at one end, if the neighbor is not observed); on a LAN, each level counts separately',
     },
     {
       ...LOGGED,
       path: `${id}.up`,
       valueType: 'boolean',
-      about: 'every adjacency that a router has, or that was Up before, is Up in that way',
+      about: 'all adjacencies are Up, including every adjacency that was Up earlier',
     },
     ...joinedPairs(frrNodes(params.nodes, topology), topology).flatMap((pair) =>
       pairSignals(id, pair, 'adjacency', ADJACENCY_STATES),

@@ -15,9 +15,9 @@ export interface LinkParams {
 /** Links as the nodes at their ends see them: administrative state and carrier, from netlink events in the nodes. */
 export const link: ObserverKind<LinkParams> = {
   name: 'link',
-  about: 'carrier and administrative state of links, as the nodes see them',
+  about: 'tracks the carrier and administrative state of links, as the nodes see them',
   schema: z.strictObject({
-    link: z.string().optional().describe('a link or an endpoint (default: all links)'),
+    link: z.string().optional().describe('link or endpoint to observe (default: all links)'),
   }),
   example: 'dci: { link: { link: dci } }',
   better: { up: 'higher', carrier: 'higher' },
@@ -25,14 +25,18 @@ export const link: ObserverKind<LinkParams> = {
     const flag = { valueType: 'boolean', unit: '', resolutionNs: EVENT_RESOLUTION_NS } as const;
     const links = watchedLinks(params, topology);
     return [
-      { ...flag, path: `${id}.up`, about: 'every link watched is up at both ends, with carrier' },
+      {
+        ...flag,
+        path: `${id}.up`,
+        about: 'all observed links are up and have carrier at both ends',
+      },
       ...links.map((l) => ({ ...flag, path: instance(`${id}.up`, l.id), about: `${l.id} is up` })),
       ...links
         .flatMap((l) => [endpointName(l.a), endpointName(l.b)])
         .map((end) => ({
           ...flag,
           path: instance(`${id}.carrier`, end),
-          about: `${end} is up and sees carrier`,
+          about: `${end} is up and has carrier`,
         })),
     ];
   },
@@ -43,7 +47,7 @@ export const link: ObserverKind<LinkParams> = {
       as: { false: { say: 'no carrier', look: 'bad' } },
     })),
   refuse(params, topology) {
-    if (topology.links.length === 0) return { message: 'there is no link in the lab' };
+    if (topology.links.length === 0) return { message: 'the lab has no links' };
     return refuseLinks(params.link, topology, ['link']);
   },
   chain: linkChain,

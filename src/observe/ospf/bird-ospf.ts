@@ -14,7 +14,7 @@ const NEIGHBOR_ROW = /^([\d.]+)\s+\d+\s+([\w-]+)\/\w+\s+\S+\s+(\S+)\s+(\S+)/;
 const STATE_LINE = /^(\S+): Neighbor (\S+) on (\S+) changed state from (\S+) to (\S+)/;
 /** by the message before the change */
 const REASONS: readonly (readonly [RegExp, string])[] = [
-  [/: Inactivity timer expired/, 'dead interval over'],
+  [/: Inactivity timer expired/, 'dead interval expired'],
   [/: BFD session down/, 'BFD down'],
   [/: Removing interface/, 'interface down'],
 ];
@@ -86,7 +86,7 @@ export function birdOspf(version: 2 | 3): BirdDialect<BirdNeighbor> {
       up: 'full',
       parse: (answer) => parseNeighbors(answer, version),
       keyOf: (row) => `${row.instance} ${row.routerId} ${row.interface}`,
-      nameOf: (row) => `neighbour ${row.routerId} on ${row.interface}`,
+      nameOf: (row) => `neighbor ${row.routerId} on ${row.interface}`,
       reader,
     },
     hiddenIn: (answerOf) => (version === 3 ? findIpv4OverV3(answerOf('ospf')) : undefined),

@@ -9,12 +9,12 @@ import {
 
 /** Events of RFC 2328 10.2 that end an adjacency. */
 const REASONS: Readonly<Record<string, string>> = {
-  InactivityTimer: 'dead interval over, or BFD down',
-  KillNbr: 'interface down or neighbour reset',
+  InactivityTimer: 'dead interval expired, or BFD down',
+  KillNbr: 'interface down or neighbor reset',
   LLDown: 'link down',
   '1-WayReceived': 'its hellos no longer list this router',
   SeqNumberMismatch: 'it restarted the database exchange',
-  BadLSReq: 'it asked for an unknown LSA',
+  BadLSReq: 'it requested an unknown LSA',
   'AdjOK?': 'another designated router was elected',
 };
 
@@ -44,7 +44,7 @@ function sendsHellos({
   return (networkType ?? type) !== 'LOOPBACK' && timerPassiveIface !== true;
 }
 
-const nameOf = (row: OspfNeighbor): string => `neighbour ${row.routerId} on ${row.interface}`;
+const nameOf = (row: OspfNeighbor): string => `neighbor ${row.routerId} on ${row.interface}`;
 
 export const ospfd: FrrDialect<OspfNeighbor> = {
   daemon: 'ospfd',

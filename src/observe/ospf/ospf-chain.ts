@@ -9,7 +9,7 @@ export function ospfChain(
   return [
     ...log.losses('ospf', (summary) => {
       const [, named, router = ''] = /(\S+) hello of (\S+)/u.exec(summary) ?? [];
-      return named === protocol ? `${protocol} hellos of ${router}` : undefined;
+      return named === protocol ? `${protocol} hellos from ${router}` : undefined;
     }),
     ...neighborChain(log, `${protocol} adjacency`, 'full'),
   ];

@@ -165,9 +165,9 @@ export class OspfReducer {
       if (states.every((state) => isSettled(state))) return [];
       const why = this.#whyNot(from, to);
       const seen = [...new Set(states)].join(', ');
-      return [`${from}~${to} is not adjacent (${seen})${why === '' ? '' : `: ${why}`}`];
+      return [`${from} and ${to} are not adjacent (${seen})${why === '' ? '' : `: ${why}`}`];
     });
-    return [...silent.map((node) => `the OSPF daemon of ${node} gives no answer`), ...open];
+    return [...silent.map((node) => `the OSPF daemon on ${node} does not respond`), ...open];
   }
 
   #stateOf(from: string, to: string): NeighborState {
@@ -184,7 +184,7 @@ export class OspfReducer {
         const [a, b] = [this.#demands.get(name), this.#demands.get(other)];
         if (a !== undefined && b !== undefined) return disagreement(a, b);
         const silent = [a === undefined ? name : '', b === undefined ? other : ''].filter(Boolean);
-        return `no hello comes from ${silent.join(' and ')}`;
+        return `no hellos were seen from ${silent.join(' and ')}`;
       }
     }
     return '';

@@ -32,13 +32,13 @@ export type NeighborState = (typeof NEIGHBOR_STATES)[number];
 /** OSPF neighbours as each daemon sees them (its live log), and hellos as the wires deliver them. */
 export const ospf: ObserverKind<OspfParams> = {
   name: 'ospf',
-  about: 'OSPF adjacencies by the daemons themselves, and hellos on the wires',
+  about: 'tracks OSPF adjacencies as the daemons report them, and hello packets on the links',
   schema: z.strictObject({
-    nodes: names.describe('the routers (default: all that run FRR or BIRD)'),
+    nodes: names.describe('routers to observe (default: all nodes that run FRR or BIRD)'),
     version: z
       .union([z.literal(2), z.literal(3)], 'expected 2 or 3')
       .default(2)
-      .describe('3: OSPF for IPv6 (default 2)'),
+      .describe('OSPF version: 2 (default), or 3 for IPv6'),
     poll: poll('daemon'),
   }),
   example: 'core: { ospf: { poll: 1s } }',
@@ -50,22 +50,23 @@ export const ospf: ObserverKind<OspfParams> = {
         path: `${id}.neighbors`,
         valueType: 'count',
         unit: 'adjacencies',
-        about: 'adjacencies that are Full at both ends (at one, where the other is not watched)',
+        about:
+          'number of adjacencies that are Full at both ends (at one end, if the neighbor is not observed)',
       },
       {
         ...LOGGED,
         path: `${id}.full`,
         valueType: 'boolean',
-        about: 'every adjacency that hellos announce, or that was Full before, is Full',
+        about: 'all adjacencies that are announced in hellos, or that were Full earlier, are Full',
       },
     ];
     for (const [from, to] of joinedPairs(routerNodes(params.nodes, topology), topology)) {
       const path = instance(`${id}.state`, from, to);
-      const about = `state of neighbour ${to} as ${from} sees it`;
+      const about = `state of neighbor ${to} on ${from}`;
       all.push({ ...LOGGED, path, valueType: 'state', states: NEIGHBOR_STATES, about });
       all.push({
         path: instance(`${id}.hello-gap`, from, to),
-        about: `time between the last two hellos of ${to} that were delivered to ${from}; longer while none comes`,
+        about: `time between the last two hellos from ${to} that reached ${from}; it keeps growing while no hello arrives`,
         valueType: 'duration',
         unit: 'ms',
         resolutionNs: 1_000_000,

@@ -1,9 +1,9 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
 const ROLES: Readonly<Record<string, string>> = {
-  leader: 'took itself for the leader',
-  follower: 'took itself for a member of the majority',
-  'no-leader': 'knew no leader or no majority',
+  leader: 'reported that it is the leader',
+  follower: 'reported that it is a member of the majority',
+  'no-leader': 'reported no leader or no quorum',
   down: 'was down',
 };
 

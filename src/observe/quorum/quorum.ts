@@ -25,10 +25,10 @@ export type AskedImage = (typeof ASKED_IMAGES)[number];
 /** What the members of a cluster believe, each asked in its own node: a partition is in nobody's way. */
 export const quorum: ObserverKind<QuorumParams> = {
   name: 'quorum',
-  about: 'leaders and majorities of a cluster, as each of its members believes them to be',
+  about: 'tracks the leader and the quorum of a cluster, as each member reports them',
   schema: z.strictObject({
     nodes: names.describe(
-      'the members (default: every node that runs etcd, corosync, a Redis sentinel or a member of a Galera cluster)',
+      'cluster members (default: all nodes that run etcd, corosync, Redis Sentinel or Galera)',
     ),
     poll: poll('member'),
   }),
@@ -53,14 +53,14 @@ export const quorum: ObserverKind<QuorumParams> = {
         valueType: 'count',
         unit: 'members',
         range: { min: 0, max: members.length, isInteger: true },
-        about: 'members that believe to be in a majority',
+        about: 'number of members that report having quorum',
       },
       {
         ...polled,
         path: `${id}.majorities`,
         valueType: 'count',
         unit: 'groups',
-        about: 'groups that each believe to be the majority; more than one: a split brain',
+        about: 'number of groups that each claim to be the majority; more than 1 means split brain',
       },
       {
         ...polled,
@@ -68,14 +68,14 @@ export const quorum: ObserverKind<QuorumParams> = {
         valueType: 'count',
         unit: 'terms',
         about:
-          'the highest term that a member has got to: each attempt at an election is one (of Galera: each change of members)',
+          'the highest term of any member; it increases with each election attempt (in Galera, with each membership change)',
       },
       ...members.map((node): SignalSpec => ({
         ...polled,
         path: instance(`${id}.role`, node),
         valueType: 'state',
         states: MEMBER_ROLES,
-        about: `what ${node} believes to be; 'no-leader': it knows none, or no majority`,
+        about: `the role that ${node} reports; 'no-leader' if it has no leader or no quorum`,
       })),
     ];
   },
@@ -85,21 +85,21 @@ export const quorum: ObserverKind<QuorumParams> = {
       memberNodes(params, topology),
       {
         leader: { say: 'leader', look: 'lead' },
-        'no-leader': { say: 'no majority', look: 'bad' },
-        down: { say: 'no answer', look: 'bad' },
+        'no-leader': { say: 'no quorum', look: 'bad' },
+        down: { say: 'no response', look: 'bad' },
       },
       id,
     ),
   refuse(params, topology) {
     const refusal = refuseNodes(params.nodes, topology, ['nodes'], (node) =>
       askedImage(node) === undefined
-        ? `'${node.name}' runs none of ${ASKED_IMAGES.join(', ')} (its image is '${node.image}')`
+        ? `'${node.name}' does not run any of ${ASKED_IMAGES.join(', ')} (its image is '${node.image}')`
         : undefined,
     );
     if (refusal !== undefined) return refusal;
     const members = memberNodes(params, topology);
     if (members.length === 0) {
-      return { message: `no node of the lab runs ${ASKED_IMAGES.join(' or ')}` };
+      return { message: `no node in the lab runs ${ASKED_IMAGES.join(' or ')}` };
     }
     return severalClusters(
       topology.nodes.filter(({ name }) => members.includes(name)),
@@ -134,21 +134,22 @@ function ledSignals(
       valueType: 'count',
       unit: 'members',
       about:
-        'members that believe to lead (of sentinels: masters that they name); more than one: an old leader has not noticed',
+        'number of members that claim to be the leader (for Sentinel, the number of different masters reported); more than 1 means that an old leader has not stepped down',
     },
     {
       ...polled,
       path: `${id}.leader`,
       valueType: 'state',
       states: [...new Set([...members, ...watchedServers(topology)]), 'none'],
-      about: "the leader that a majority of all members follows; 'none': there is none",
+      about: "the leader that a majority of all members follows, or 'none'",
     },
     {
       ...polled,
       path: `${id}.changes`,
       valueType: 'count',
       unit: 'elections',
-      about: 'elections that a majority has followed, after the first one that was seen',
+      about:
+        'number of elections that a majority has accepted, not counting the first one observed',
     },
   ];
 }

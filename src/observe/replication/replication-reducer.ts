@@ -138,7 +138,7 @@ export class ReplicationReducer {
     const [first = [], ...others] = this.#databases.all.map((nodes) => [...nodes].sort()).sort();
     if (others.length === 0) return undefined;
     const each = [first, ...others].map((nodes) => nodes.join(', ')).join(' and ');
-    return `${each} have different databases; name the servers of one: nodes: [${first.join(', ')}]`;
+    return `${each} have different databases; list the servers of one database: nodes: [${first.join(', ')}]`;
   }
 
   #tell(name: string, value: SignalValue, tNs: number): void {

@@ -25,10 +25,11 @@ export type ReplicatingImage = (typeof REPLICATING_IMAGES)[number];
 /** Who copies whom, and how far behind: each server asked in its own node. */
 export const replication: ObserverKind<ReplicationParams> = {
   name: 'replication',
-  about: 'primaries and replicas of a database: who lags behind, and whose history has parted',
+  about:
+    'tracks the primaries and replicas of a database: their roles, replication lag and diverged histories',
   schema: z.strictObject({
     nodes: names.describe(
-      'the servers of one database (default: every node that runs PostgreSQL or Redis)',
+      'servers of one database (default: all nodes that run PostgreSQL or Redis)',
     ),
     poll: poll('server'),
   }),
@@ -53,27 +54,29 @@ export const replication: ObserverKind<ReplicationParams> = {
         path: `${id}.primaries`,
         valueType: 'count',
         unit: 'servers',
-        about: 'servers that take writes; more than one: a split brain',
+        about: 'number of servers that accept writes; more than 1 means split brain',
       },
       {
         ...polled,
         path: `${id}.primary`,
         valueType: 'state',
         states: [...servers, 'none'],
-        about: "the primary of the latest timeline; 'none': nobody takes writes",
+        about: "the primary on the latest timeline; 'none' if no server accepts writes",
       },
       {
         ...polled,
         path: `${id}.in-sync`,
         valueType: 'boolean',
-        about: 'there is one primary, and the others have all that it had a poll before',
+        about:
+          'there is exactly one primary, and the other servers have all the data that it had at the previous poll',
       },
       {
         ...polled,
         path: `${id}.diverged`,
         valueType: 'count',
         unit: 'servers',
-        about: 'servers that have written what the primary does not have, and never will',
+        about:
+          'number of servers with writes that the primary does not have and will never receive',
       },
       ...servers.flatMap((node) => ofServer(id, node, polled)),
       ...servers
@@ -83,7 +86,7 @@ export const replication: ObserverKind<ReplicationParams> = {
           path: instance(`${id}.timeline`, node),
           valueType: 'count',
           unit: 'timelines',
-          about: `the timeline that ${node} writes or follows: each promotion begins one`,
+          about: `the timeline that ${node} writes or follows; each promotion starts a new timeline`,
         })),
     ];
   },
@@ -93,7 +96,7 @@ export const replication: ObserverKind<ReplicationParams> = {
       serverNodes(params, topology),
       {
         primary: { say: 'primary', look: 'lead' },
-        down: { say: 'no answer', look: 'bad' },
+        down: { say: 'no response', look: 'bad' },
       },
       id,
     ),
@@ -101,12 +104,12 @@ export const replication: ObserverKind<ReplicationParams> = {
     const images = REPLICATING_IMAGES.join(', ');
     const refusal = refuseNodes(params.nodes, topology, ['nodes'], (node) =>
       replicatingImage(node) === undefined
-        ? `'${node.name}' runs none of ${images} (its image is '${node.image}')`
+        ? `'${node.name}' does not run any of ${images} (its image is '${node.image}')`
         : undefined,
     );
     if (refusal !== undefined) return refusal;
     const servers = serverNodes(params, topology);
-    if (servers.length === 0) return { message: `no node of the lab runs any of ${images}` };
+    if (servers.length === 0) return { message: `no node in the lab runs any of ${images}` };
     return severalClusters(topology.nodes.filter(({ name }) => servers.includes(name)));
   },
   chain: replicationChain,
@@ -124,28 +127,28 @@ function ofServer(
       path: instance(`${id}.role`, node),
       valueType: 'state',
       states: SERVER_ROLES,
-      about: `what ${node} believes to be`,
+      about: `the role that ${node} reports`,
     },
     {
       ...polled,
       path: instance(`${id}.lag`, node),
       valueType: 'duration',
       unit: 'ms',
-      about: `for how long the primary has had something that ${node} does not have yet`,
+      about: `replication lag of ${node}: the age of the oldest data on the primary that it does not have yet`,
     },
     {
       ...polled,
       path: instance(`${id}.behind`, node),
       valueType: 'count',
       unit: 'bytes',
-      about: `what the primary has written and ${node} does not have yet`,
+      about: `amount of data that the primary has written and ${node} does not have yet`,
     },
     {
       ...polled,
       path: instance(`${id}.parted`, node),
       valueType: 'count',
       unit: 'bytes',
-      about: `what ${node} has written since its history parted from the primary's`,
+      about: `amount of data that ${node} has written since its history diverged from the primary`,
     },
   ];
 }

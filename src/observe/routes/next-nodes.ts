@@ -64,7 +64,7 @@ class NeighborSearch {
       const others = [...macs].map((mac) => this.#packetsTo(mac, false));
       if ([passage, ...others].some(({ ends }) => ends.length > 0)) {
         return untraceable(
-          `an outdated neighbour entry for ${this.#address} (${nameOf(this.#from)})`,
+          `an outdated neighbor entry for ${this.#address} (${nameOf(this.#from)})`,
         );
       }
       return passage.unsupported === undefined ? this.#withoutAnswer() : passage;
@@ -75,7 +75,7 @@ class NeighborSearch {
     const passage =
       paths.length > 0 ? this.#ifResolved(shared(paths), false) : this.#withoutAnswer();
     if (node.neighbors.isKnown || !device.isUp) return passage;
-    return { unsupported: `a neighbour cache that cannot be read (${node.name})`, ...passage };
+    return { unsupported: `a neighbor cache that cannot be read (${node.name})`, ...passage };
   }
 
   #packetsTo(mac: string, usesMacTables: boolean): Passage {

@@ -7,10 +7,10 @@ const NEXT_HOPS: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 export function routesChain(log: ChainLog): readonly ChainEvent[] {
-  const trouble = (name: string, leading: string): readonly ChainEvent[] =>
+  const trouble = (name: string, noun: string): readonly ChainEvent[] =>
     log.changes(name, ({ from, to }) => {
-      if (to === 0) return `no route led ${leading} any more`;
-      return from === 0 ? `routes began to lead ${leading}` : undefined;
+      if (to === 0) return `the last ${noun} disappeared`;
+      return from === 0 ? `a ${noun} appeared` : undefined;
     });
   return [
     ...log.changes(
@@ -18,7 +18,7 @@ export function routesChain(log: ChainLog): readonly ChainEvent[] {
       ({ keys: [node, prefix], to }) =>
         `${node} had ${NEXT_HOPS.get(to) ?? `the next hop ${to}`} for ${prefix}`,
     ),
-    ...trouble('black-holes', 'into a black hole'),
-    ...trouble('loops', 'in a circle'),
+    ...trouble('black-holes', 'routing black hole'),
+    ...trouble('loops', 'routing loop'),
   ];
 }

@@ -20,10 +20,10 @@ type ByTrouble<T> = Readonly<Record<Trouble, Set<T>>>;
 
 const TROUBLE_WORDS: Readonly<Record<Trouble, string>> = {
   'no-route': 'have no route',
-  isolated: 'have no link to leave by',
-  'black-hole': 'are dropped on their way',
-  loop: 'go round in a circle',
-  unknown: 'cannot be followed',
+  isolated: 'have no outgoing link that is up',
+  'black-hole': 'are dropped along the path',
+  loop: 'are caught in a routing loop',
+  unknown: 'cannot be traced',
 };
 const TROUBLES = Object.keys(TROUBLE_WORDS) as Trouble[];
 const WORST_FIRST = [null, 'loop', 'black-hole', 'no-route'] as const;
@@ -133,7 +133,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     const vrfs = new Set(devices.filter(({ type }) => type.kind === 'vrf').map(({ name }) => name));
     for (const vrf of vrfs) {
       notify(
-        `${this.#id} follows only the default VRF. To follow VRF ${vrf}, add an observer with "vrf: ${vrf}".`,
+        `${this.#id} observes only the default VRF. To observe VRF ${vrf}, add an observer with "vrf: ${vrf}".`,
         tNs,
       );
     }
@@ -143,7 +143,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   explain(): readonly string[] {
     if (!this.#isVrfFound) return [`no node has a VRF named ${this.#vrf ?? ''}`];
     if (this.#prefixes.followed.size === 0)
-      return ['no node has a route by a gateway, but for a default'];
+      return ['no node has a route via a gateway, except for default routes'];
     const open = new Set([...this.#troubled.unknown, ...this.#incomplete]);
     return [...open].slice(0, 3).flatMap((followed) =>
       TROUBLES.flatMap((trouble) => {
@@ -152,7 +152,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
         const who = others.length === 0 ? first : `${first} and ${others.length} more`;
         const cause =
           trouble === 'unknown' ? ` because of ${this.#unsupported(followed).join(', ')}` : '';
-        return `packets of ${who} for ${followed.own.prefix} ${TROUBLE_WORDS[trouble]}${cause}`;
+        return `packets from ${who} to ${followed.own.prefix} ${TROUBLE_WORDS[trouble]}${cause}`;
       }),
     );
   }
@@ -292,7 +292,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       this.#noticed.add(construct);
       const { prefix } = followed.own;
       this.#notify(
-        `${this.#id} cannot follow packets for ${prefix} because of ${construct}. Their fate is unknown; use a probe to test this path.`,
+        `${this.#id} cannot trace packets to ${prefix} because of ${construct}. It is unknown whether they arrive; use a probe to test this path.`,
         tNs,
       );
     }

@@ -32,16 +32,19 @@ const prefix = z
 
 export const routes: ObserverKind<RoutesParams> = {
   name: 'routes',
-  about: 'forwarding tables, with the black holes and loops that they make together at each change',
+  about:
+    'tracks the forwarding tables of all nodes, and detects black holes and routing loops after every change',
   schema: z.strictObject({
-    nodes: names.describe('whose packets are followed (default: all but bridges)'),
+    nodes: names.describe(
+      'source nodes whose packets are traced (default: all nodes except bridges)',
+    ),
     prefixes: z
       .array(prefix)
       .min(1)
       .max(MOST_PREFIXES)
       .optional()
       .describe(
-        `prefixes or addresses, ${MOST_PREFIXES} at most, each with a \`via\` and a \`fate\` (default: all that a node routes by a gateway, but for default routes)`,
+        `up to ${MOST_PREFIXES} prefixes or addresses to trace; each gets \`via\` and \`fate\` signals (default: all prefixes that a node routes via a gateway, except default routes)`,
       ),
     vrf: z
       .string()
@@ -77,35 +80,44 @@ export const routes: ObserverKind<RoutesParams> = {
       {
         ...{ ...exact, valueType: 'state', states: vias },
         path: instance(`${id}.via`, node, to),
-        about: `the node that ${node} hands packets for ${to} to`,
+        about: `the next-hop node of ${node} for ${to}`,
       },
       {
         ...{ ...exact, valueType: 'state', states: FATES },
         path: instance(`${id}.fate`, node, to),
-        about: `what becomes of packets of ${node} for ${to}; of several ways and parts the worst`,
+        about: `what happens to packets from ${node} to ${to}; the worst outcome if it differs between paths or parts of the prefix`,
       },
     ];
     return [
       {
         ...{ ...exact, path: `${id}.complete`, valueType: 'boolean' },
-        about: 'routes lead from every node to every prefix, also to those that were routed once',
+        about:
+          'every node has a working route to every prefix, including prefixes that were routed earlier',
       },
       count(
         `${id}.black-holes`,
         'prefixes',
-        'prefixes for which a route leads to nowhere',
+        'number of prefixes with a route that leads into a black hole',
         prefixCount,
       ),
-      count(`${id}.loops`, 'prefixes', 'prefixes for which routes lead in a circle', prefixCount),
+      count(`${id}.loops`, 'prefixes', 'number of prefixes with a routing loop', prefixCount),
       count(
         `${id}.unreachable`,
         'pairs',
-        'pairs of a node with a link up and a prefix, named or still routed, that it does not reach',
+        'number of node and prefix pairs where the node cannot reach the prefix; counts only nodes with a link up, and prefixes that are listed or still routed',
         pairCount,
       ),
-      count(`${id}.changes`, 'changes', 'routes that came, went or changed, since the start'),
+      count(
+        `${id}.changes`,
+        'changes',
+        'number of routes added, removed or changed, since the start',
+      ),
       ...senders(params, topology).flatMap((node) => [
-        count(instance(`${id}.size`, node), 'prefixes', `prefixes in the table of ${node}`),
+        count(
+          instance(`${id}.size`, node),
+          'prefixes',
+          `number of prefixes in the routing table of ${node}`,
+        ),
         ...(params.prefixes ?? []).flatMap((to) => ofPrefix(node, to)),
       ]),
     ];
@@ -117,8 +129,8 @@ export const routes: ObserverKind<RoutesParams> = {
         at: { type: 'node', node },
         as: {
           'no-route': { say: 'no route', look: 'wait' },
-          'black-hole': { say: 'into black hole', look: 'bad' },
-          loop: { say: 'into a loop', look: 'bad' },
+          'black-hole': { say: 'traffic is black-holed', look: 'bad' },
+          loop: { say: 'routing loop', look: 'bad' },
         },
       })),
     ),
@@ -139,9 +151,9 @@ function refusePrefixes(prefixes: readonly string[]): Refusal | undefined {
     const [network, path] = [networkOf(text), ['prefixes', i]];
     if (hasHostBits(text)) {
       const expected = `${network} or ${hostOf(text)}`;
-      return { message: `'${text}' has bits beyond its length`, expected, path };
+      return { message: `'${text}' has host bits set`, expected, path };
     }
-    if (networks.indexOf(network) < i) return { message: `'${text}' is named twice`, path };
+    if (networks.indexOf(network) < i) return { message: `'${text}' is listed twice`, path };
   }
   return undefined;
 }

@@ -6,13 +6,14 @@ export function stpChain(log: ChainLog): readonly ChainEvent[] {
     ...log.changes('root', ({ to }) => rootText(String(to))),
     ...log.changes(
       'state',
-      ({ keys: [bridge, port], from, to }) => `port ${bridge}:${port} went from ${from} to ${to}`,
+      ({ keys: [bridge, port], from, to }) =>
+        `port ${bridge}:${port} changed from ${from} to ${to}`,
     ),
   ];
 }
 
 function rootText(root: string): string {
-  if (root === 'none') return 'no bridge named a root';
-  if (root === 'several') return 'the bridges named different roots';
-  return `the bridges named ${root === 'other' ? 'an unobserved bridge' : root} as their root`;
+  if (root === 'none') return 'no bridge reported an STP root';
+  if (root === 'several') return 'the bridges disagreed on the STP root';
+  return `the bridges agreed on ${root === 'other' ? 'an unobserved bridge' : root} as the STP root`;
 }

@@ -238,7 +238,7 @@ export class StpReducer {
     this.#isIncomplete = true;
     this.#reportUnknown(
       node,
-      `${node} runs a spanning tree but is not observed. List the bridges that count in \`bridges\``,
+      `${node} runs spanning tree but is not observed. List the bridges to observe in \`bridges\``,
     );
     this.#setCounts(tNs);
     this.#setRoots(tNs);

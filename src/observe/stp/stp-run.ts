@@ -31,7 +31,7 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
     explain: () => [
       ...unknowns.all,
       ...monitors.flatMap(({ node, isAlive }) =>
-        isAlive ? [] : [`Open vSwitch of ${node.name} gives no answer`],
+        isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`],
       ),
     ],
     stop() {

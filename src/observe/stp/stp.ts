@@ -34,10 +34,13 @@ const HELLO_RESOLUTION_NS = 2_000_000_000;
  */
 export const stp: ObserverKind<StpParams> = {
   name: 'stp',
-  about: 'spanning tree (STP, RSTP): roots believed in, port states, root ports, topology changes',
+  about:
+    'tracks spanning tree (STP and RSTP): root bridges, port states, root ports and topology changes',
   schema: z.strictObject({
-    bridges: names.describe('which of them (default: all bridges of the lab)'),
-    vlan: vlan.optional().describe('the tree whose BPDUs are in this VLAN: 10, 0 for untagged'),
+    bridges: names.describe('bridges to observe (default: all bridges in the lab)'),
+    vlan: vlan
+      .optional()
+      .describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
   }),
   example: 'tree: { stp: {} }',
   better: {
@@ -67,38 +70,53 @@ export const stp: ObserverKind<StpParams> = {
         ...number,
         path: `${id}.roots`,
         unit: 'roots',
-        about: 'different roots that the bridges of one tree believe in',
+        about: 'number of different root bridges that the bridges of one tree report',
       },
       {
         ...state,
         path: `${id}.root`,
         states: rootStates,
-        about: "the root, if it is one; 'other': no observed bridge",
+        about:
+          "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
       },
-      { ...number, path: `${id}.forwarding`, unit: 'ports', about: 'ports that forward' },
-      { ...number, path: `${id}.changing`, unit: 'ports', about: 'ports that listen or learn' },
-      { ...flag, path: `${id}.topology-change`, about: 'a root flags a topology change' },
+      {
+        ...number,
+        path: `${id}.forwarding`,
+        unit: 'ports',
+        about: 'number of ports in the forwarding state',
+      },
+      {
+        ...number,
+        path: `${id}.changing`,
+        unit: 'ports',
+        about: 'number of ports in the listening or learning state',
+      },
+      {
+        ...flag,
+        path: `${id}.topology-change`,
+        about: 'a root bridge has the topology change flag set',
+      },
       {
         ...number,
         path: `${id}.topology-changes`,
         unit: 'changes',
-        about: 'times that a root began to flag a topology change, since the start',
+        about: 'number of times that a root bridge set the topology change flag, since the start',
       },
       {
         ...number,
         path: `${id}.tcns`,
         unit: 'frames',
-        about: 'topology change notifications sent, since the start',
+        about: 'number of topology change notifications sent, since the start',
       },
     ];
     for (const bridge of bridges) {
       const ports = portsOf(bridge, topology);
-      const about = `the port of ${bridge} that leads to the root; 'none': it is the root, or has no path`;
+      const about = `the root port of ${bridge}; 'none' if it is the root or has no path to the root`;
       const states = [...ports, 'none'];
       const resolutionNs = ovs.has(bridge) ? OVS_RESOLUTION_NS : HELLO_RESOLUTION_NS;
       all.push({ ...state, path: rootPortPath(id, bridge), resolutionNs, states, about });
       for (const port of ports) {
-        const portAbout = `STP state of port ${port} of ${bridge}`;
+        const portAbout = `STP state of port ${port} on ${bridge}`;
         const path = instance(`${id}.state`, bridge, port);
         all.push({ ...state, path, states: PORT_STATES, about: portAbout });
         if (!ovs.has(bridge)) continue;
@@ -106,7 +124,7 @@ export const stp: ObserverKind<StpParams> = {
           ...state,
           path: instance(`${id}.role`, bridge, port),
           states: PORT_ROLES,
-          about: `role of port ${port} of ${bridge}`,
+          about: `STP role of port ${port} on ${bridge}`,
         });
       }
     }
@@ -115,9 +133,9 @@ export const stp: ObserverKind<StpParams> = {
   shows,
   refuse(params, topology) {
     const known = stpBridges({}, topology);
-    if (known.length === 0) return { message: 'there is no bridge in the lab' };
+    if (known.length === 0) return { message: 'the lab has no bridge' };
     return refuseNodes(params.bridges, topology, ['bridges'], ({ name }) =>
-      known.includes(name) ? undefined : `'${name}' is no bridge (bridges: ${known.join(', ')})`,
+      known.includes(name) ? undefined : `'${name}' is not a bridge (bridges: ${known.join(', ')})`,
     );
   },
   chain: stpChain,
@@ -126,9 +144,9 @@ export const stp: ObserverKind<StpParams> = {
 
 /** What a port does that does not forward. */
 const SHOWN_PORTS: Partial<Readonly<Record<PortState, ShownState>>> = {
-  blocking: { say: 'blocks', look: 'off' },
-  listening: { say: 'listens', look: 'wait' },
-  learning: { say: 'learns', look: 'wait' },
+  blocking: { say: 'blocking', look: 'off' },
+  listening: { say: 'listening', look: 'wait' },
+  learning: { say: 'learning', look: 'wait' },
   disabled: { say: 'disabled', look: 'bad' },
 };
 

@@ -133,7 +133,7 @@ class NodeTable<E extends TableEntry> {
 
   #tellFlood(tNs: number): void {
     const { table, context } = this.#shared;
-    const message = `${context.id}: the table of ${this.#node} is unknown while it changes more than ${table.mostEventsPerSecond} times a second`;
+    const message = `${context.id}: the table of ${this.#node} is unknown while it changes more than ${table.mostEventsPerSecond} times per second`;
     context.emit(tNs, { type: 'notice', message });
   }
 

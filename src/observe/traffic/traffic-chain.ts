@@ -8,7 +8,11 @@ export function trafficChain(log: ChainLog): readonly ChainEvent[] {
       return `${link} ${from === 0 ? began : ended}`;
     });
   return [
-    ...bounds('storm-rate', 'carried frames of a storm', 'carried no storm any more'),
-    ...bounds('overflow', 'dropped frames for want of room', 'had room for all frames again'),
+    ...bounds('storm-rate', 'started to carry storm frames', 'stopped carrying storm frames'),
+    ...bounds(
+      'overflow',
+      'started to drop frames (queue full)',
+      'stopped dropping frames from its queue',
+    ),
   ];
 }

@@ -17,12 +17,14 @@ export interface TrafficParams {
 /** What passes on the wires, from the counters of the wire room: exact, however many frames there are. */
 export const traffic: ObserverKind<TrafficParams> = {
   name: 'traffic',
-  about: 'frames a second on every wire, what storms multiply to, what queues have no room for',
+  about: 'tracks the frame rate on each link, storm amplification and queue overflows',
   schema: z.strictObject({
-    links: names.describe('which of them (default: all)'),
+    links: names.describe('links to observe (default: all links)'),
     every: duration({ min: 10e6 })
       .default(1e9)
-      .describe('how often the counters are read (default 1s): rates are means over it'),
+      .describe(
+        'interval between counter readings (default 1s); rates are averaged over this interval',
+      ),
   }),
   example: 'flood: { traffic: { every: 1s } }',
   better: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
@@ -37,28 +39,44 @@ export const traffic: ObserverKind<TrafficParams> = {
     } as const;
     const of = (path: string, link: string): string => instance(`${id}.${path}`, link);
     return [
-      { ...perSecond, path: `${id}.rate`, about: 'frames that enter the wires' },
-      { ...perSecond, path: `${id}.storm-rate`, about: 'frames of storms that enter the wires' },
+      {
+        ...perSecond,
+        path: `${id}.rate`,
+        about: 'frames per second that enter the observed links',
+      },
+      {
+        ...perSecond,
+        path: `${id}.storm-rate`,
+        about: 'storm frames per second that enter the observed links',
+      },
       {
         ...perSecond,
         path: `${id}.overflow`,
-        about: 'frames that queues of wires had no room for',
+        about: 'frames per second that are dropped because a link queue is full',
       },
       {
         ...times,
         path: `${id}.amplification`,
         about:
-          'how often storm frames passed the worst segment, for each that the storm has sent so far',
+          'number of times that storm frames crossed the busiest segment, divided by the number of storm frames sent so far',
       },
       ...trafficLinks(params, topology).flatMap((link): SignalSpec[] => [
-        { ...perSecond, path: of('rate', link), about: `frames that enter ${link}, both ways` },
+        {
+          ...perSecond,
+          path: of('rate', link),
+          about: `frames per second that enter ${link}, in both directions`,
+        },
         {
           ...perSecond,
           path: of('storm-rate', link),
-          about: `frames of storms that enter ${link}`,
+          about: `storm frames per second that enter ${link}`,
         },
-        { ...perSecond, path: of('overflow', link), about: `frames that ${link} had no room for` },
-        { ...times, path: of('amplification', link), about: `the same, on ${link}` },
+        {
+          ...perSecond,
+          path: of('overflow', link),
+          about: `frames per second that are dropped because the queue of ${link} is full`,
+        },
+        { ...times, path: of('amplification', link), about: `storm amplification on ${link}` },
       ]),
     ];
   },

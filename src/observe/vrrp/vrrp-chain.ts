@@ -7,12 +7,14 @@ export function vrrpChain(
   return [
     ...log.losses('vrrp', (summary) => {
       const [, vrid, source = ''] = /vrid (\d+) .* from (\S+)/u.exec(summary) ?? [];
-      return Number(vrid) === group ? `adverts of ${source} for group ${group}` : undefined;
+      return Number(vrid) === group
+        ? `VRRP advertisements from ${source} for VRID ${group}`
+        : undefined;
     }),
     ...log.changes(
       'holds',
       ({ keys: [node], to }) =>
-        `${node} ${to === true ? 'took' : 'no longer held'} the address of group ${group}`,
+        `${node} ${to === true ? 'became master' : 'released the virtual address'} for VRID ${group}`,
     ),
   ];
 }

@@ -282,7 +282,7 @@ function severalText(id: string, vrid: number, groups: readonly VrrpGroup[]): st
     return `${[...addresses][0] ?? family} (${family}, on ${where})`;
   });
   return (
-    `${id}: VRRP group ${String(vrid)} is ${String(groups.length)} groups: ${each.join('; ')}. ` +
-    `Its signals tell of the one that is worst off; name one by address:, family:, vlan: or on:`
+    `${id}: ${String(groups.length)} VRRP groups use VRID ${String(vrid)}: ${each.join('; ')}. ` +
+    `The signals show the group in the worst state. To select one group, set address, family, vlan or on`
   );
 }

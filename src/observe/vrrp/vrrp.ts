@@ -32,22 +32,27 @@ const ADVERT_RESOLUTION_NS = 1_000_000_000;
  */
 export const vrrp: ObserverKind<VrrpParams> = {
   name: 'vrrp',
-  about: 'who holds a VRRP virtual address, and who claims it by adverts',
+  about: 'tracks which routers hold a VRRP virtual address, and which routers advertise as master',
   schema: z.strictObject({
-    group: count({ min: 1, max: 255 }).describe('the virtual router id (VRID)'),
+    group: count({ min: 1, max: 255 }).describe('virtual router ID (VRID)'),
     nodes: names.describe(
-      'the routers (default: nodes that run keepalived; the totals are unknown if another node advertises the group)',
+      'routers to observe (default: all nodes that run keepalived; the totals are unknown if another node advertises the group)',
     ),
     address: z
       .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
       .optional()
-      .describe('the virtual address (default: learned from adverts)'),
+      .describe('virtual address (default: learned from the advertisements)'),
     family: z
       .enum(['ipv4', 'ipv6'])
       .optional()
-      .describe('of two groups with one id, that of this family'),
-    vlan: vlan.optional().describe('the group in this VLAN: 10, 0 for untagged, 100.10 for QinQ'),
-    on: z.string().optional().describe('the group in the LAN of this link or endpoint'),
+      .describe('address family, if an IPv4 group and an IPv6 group share the VRID'),
+    vlan: vlan
+      .optional()
+      .describe('VLAN of the group, such as 10; 0 means untagged, and "100.10" is QinQ'),
+    on: z
+      .string()
+      .optional()
+      .describe('a link or endpoint in the LAN of the group, if several LANs use the VRID'),
   }),
   example: 'gw: { vrrp: { group: 51 } }',
   better: {
@@ -71,21 +76,21 @@ export const vrrp: ObserverKind<VrrpParams> = {
         path: `${id}.masters`,
         unit: 'masters',
         range: { min: 0, max: nodes.length, isInteger: true },
-        about: 'routers that hold the virtual address',
+        about: 'number of routers that hold the virtual address',
       },
       { ...state, path: `${id}.master`, about: 'the router that holds the virtual address' },
       {
         ...number,
         path: `${id}.transitions`,
         unit: 'transitions',
-        about: 'how often a router has taken the address, since the start',
+        about: 'number of times that a router acquired the virtual address, since the start',
       },
       {
         ...number,
         ...claims,
         path: `${id}.claimants`,
         unit: 'routers',
-        about: 'routers whose adverts claim mastership',
+        about: 'number of routers that advertise as master',
       },
       ...nodes.flatMap((node) => [
         {
@@ -97,7 +102,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
           ...flag,
           ...claims,
           path: instance(`${id}.advertising`, node),
-          about: `${node} claims mastership by adverts`,
+          about: `${node} advertises as master`,
         },
       ]),
     ];
@@ -113,14 +118,14 @@ export const vrrp: ObserverKind<VrrpParams> = {
     const { nodes, on, address, family } = params;
     const refusal =
       refuseNodes(nodes, topology, ['nodes'], (node) =>
-        isBridge(node) ? `'${node.name}' is a bridge, it can't be a VRRP router` : undefined,
+        isBridge(node) ? `'${node.name}' is a bridge and cannot be a VRRP router` : undefined,
       ) ?? refuseLinks(on, topology, ['on']);
     if (refusal !== undefined) return refusal;
     if (address !== undefined && family !== undefined && familyOf(address) !== family) {
-      return { message: `${address} is no ${family} address`, path: ['address'] };
+      return { message: `${address} is not an ${family} address`, path: ['address'] };
     }
     return vrrpNodes(params, topology).length === 0
-      ? { message: 'no node of the lab can be a VRRP router' }
+      ? { message: 'no node in the lab can be a VRRP router' }
       : undefined;
   },
   chain: vrrpChain,

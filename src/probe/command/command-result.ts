@@ -53,7 +53,7 @@ export function evaluateCommand(
   if (code === null) {
     return {
       problem: 'crashed',
-      detail: `the program was ended by ${signal ?? 'a signal'}`,
+      detail: `the program was terminated by ${signal ?? 'a signal'}`,
       output,
     };
   }

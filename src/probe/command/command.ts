@@ -21,19 +21,17 @@ export interface CommandParams extends RequestParams {
 /** Whatever a program of the node can tell: a process each time, so keep its rate low. */
 export const command: ProbeKind<CommandParams> = {
   name: 'command',
-  about: 'a program of a node, again and again: judged by exit code, output and time',
+  about: 'runs a program in a node repeatedly, and checks its exit code, output and duration',
   schema: z.strictObject({
-    from: z.string().describe('the node that runs it'),
+    from: z.string().describe('node that runs the program'),
     run: z
       .array(z.string().min(1))
       .min(1)
-      .describe('the program and its arguments, as a list; no shell reads them'),
-    exit: count({ min: 0, max: 255 })
-      .default(0)
-      .describe('the exit code that is a success (default 0)'),
+      .describe('program and arguments as a list, run without a shell'),
+    exit: count({ min: 0, max: 255 }).default(0).describe('expected exit code (default 0)'),
     expect: pattern
       .optional()
-      .describe('a regular expression that its output (both streams) has to match'),
+      .describe('regular expression that the output (stdout and stderr) must match'),
     ...requestShape({ rate: 1, timeout: 5e9 }),
   }),
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',

@@ -27,7 +27,7 @@ export function answerFormat(
         message:
           canonical === undefined
             ? `'${text}' is not a possible answer to a query for an ${type} record`
-            : `the signal writes the address '${text}' in its canonical form`,
+            : `write the address '${text}' in its canonical form, as the signal does`,
         expected: about,
         near:
           canonical ?? meanings.get(text) ?? meanings.get(nearName(text, meanings.keys()) ?? ''),

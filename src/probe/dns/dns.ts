@@ -33,31 +33,37 @@ const DOMAIN_NAME = /^(?=.{1,253}\.?$)[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
 /** One class of clients. In each request all of them need the name, and those whose answer has expired ask the server. */
 export const dns: ProbeKind<DnsParams> = {
   name: 'dns',
-  about: 'clients that look a name up and cache it: which address they use, and when they move',
+  about:
+    'simulates clients that resolve and cache a DNS name, and reports which address they use and when they switch',
   schema: z.strictObject({
     ...endsShape,
-    port: count({ min: 1, max: 65535 }).default(53).describe('of the DNS server (default 53)'),
+    port: count({ min: 1, max: 65535 }).default(53).describe('port of the DNS server (default 53)'),
     name: z
       .string()
       .regex(DOMAIN_NAME, 'expected a domain name such as www.example.com')
-      .describe('what is looked up'),
-    type: z.enum(['A', 'AAAA']).default('A').describe('of the record (default A)'),
+      .describe('name to resolve'),
+    type: z.enum(['A', 'AAAA']).default('A').describe('record type (default A)'),
     clients: count({ min: 1, max: MOST_CLIENTS })
       .default(1)
-      .describe(`how many, each with a cache of its own: 1 to ${MOST_CLIENTS} (default 1)`),
+      .describe(`number of clients, each with its own cache, 1 to ${MOST_CLIENTS} (default 1)`),
     cache: z
       .union([z.enum(['none', 'ttl', 'forever']), duration({ min: 1_000_000 })])
       .default('none')
       .describe(
-        'how long a client keeps an answer: `none` (default), `ttl`, a duration whatever the TTL (it pins), or `forever` (it resolves once)',
+        'how long a client caches an answer: `none` (default), `ttl`, a fixed duration that ignores the TTL, or `forever` (the client resolves the name only once)',
       ),
     sites: z
       .record(
         z.string().regex(/^[\w.-]+$/, 'expected a name such as site-a'),
-        address.refine((text) => !text.includes('%'), 'an address in a record has no interface'),
+        address.refine(
+          (text) => !text.includes('%'),
+          "an address in a DNS record cannot have an interface suffix ('%')",
+        ),
       )
       .default({})
-      .describe('addresses that the name may have, by names of yours: each has a signal `share`'),
+      .describe(
+        'map from site names of your choice to the addresses that `name` can resolve to; each site gets a `share` signal',
+      ),
     ...requestShape({ rate: 1, timeout: 1e9 }),
   }),
   example: 'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100 } }',
@@ -69,17 +75,21 @@ export const dns: ProbeKind<DnsParams> = {
       ...requestSignals(id, params, `lookups of ${params.name} at ${params.to}`),
       {
         path: `${id}.answer`,
-        about: "the address that the latest lookup gave; 'none': it failed",
+        about: "the address from the latest lookup; 'none' if the lookup failed",
         valueType: 'state',
         format: answerFormat(params.type, params.sites),
         unit: '',
         resolutionNs,
       },
-      { ...share, path: `${id}.moved`, about: 'clients that use another address than their first' },
+      {
+        ...share,
+        path: `${id}.moved`,
+        about: 'percentage of clients that no longer use their first address',
+      },
       ...Object.keys(params.sites).map((site) => ({
         ...share,
         path: instance(`${id}.share`, site),
-        about: 'clients that use the address of this site',
+        about: 'percentage of clients that use the address of this site',
       })),
     ];
   },
@@ -90,12 +100,12 @@ export const dns: ProbeKind<DnsParams> = {
       const needed = familyOf(address) === 'ipv4' ? 'A' : 'AAAA';
       if (needed === type) continue;
       return {
-        message: `no ${type} record has the address ${address}; say 'type: ${needed}'`,
+        message: `an ${type} record cannot contain the address ${address}; set 'type: ${needed}'`,
         path: ['sites', site],
       };
     }
     if (clients * rate > MOST_USES_PER_S) {
-      const message = `${clients} clients at ${rate}/s may need ${clients * rate} lookups a second`;
+      const message = `${clients} clients at ${rate}/s may need ${clients * rate} lookups per second`;
       return { message, expected: `at most ${MOST_USES_PER_S}`, path: ['rate'] };
     }
     return refuseEnds(params, topology);

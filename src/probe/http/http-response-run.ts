@@ -20,7 +20,7 @@ const DECOMPRESSORS = new Map([
 
 const TOO_LARGE: RequestFailure = {
   problem: 'truncated',
-  detail: `the compressed response holds more than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`,
+  detail: `the compressed response contains more than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`,
 };
 
 interface Body {

@@ -26,32 +26,31 @@ export interface HttpParams extends ProbeEnds, RequestParams {
 /** Requests to a web server of the lab. */
 export const http: ProbeKind<HttpParams> = {
   name: 'http',
-  about: 'HTTP requests to a server of the lab: failures, latency, survival of a session',
+  about:
+    'sends HTTP requests to a server in the lab, and measures failures, latency and session survival',
   schema: z.strictObject({
     ...endsShape,
-    port: count({ min: 1, max: 65535 }).default(80).describe('of the server (default 80)'),
+    port: count({ min: 1, max: 65535 }).default(80).describe('server port (default 80)'),
     path: z
       .string()
       .regex(/^\/[^\s#]*$/, 'expected a path such as /health')
       .default('/')
-      .describe('what is asked for (default /)'),
+      .describe('request path (default `/`)'),
     host: z
       .string()
       .regex(/^[^\s/]+$/, 'expected a name such as www.example.com')
       .optional()
-      .describe(
-        'the name of the site, as it is asked for (default: the address, with the port if it is not 80)',
-      ),
+      .describe('value of the Host header (default: the address, with the port if it is not 80)'),
     status: count({ min: 100, max: 599 })
       .optional()
-      .describe('which status is a success (default: any below 400)'),
-    expect: pattern.optional().describe('a regular expression that the body has to match'),
+      .describe('expected status code (default: any status below 400)'),
+    expect: pattern.optional().describe('regular expression that the response body must match'),
     session: sessionKey,
     ...requestShape({ rate: 10, timeout: 1e9 }),
   }),
   example: 'web: { http: { from: client-a, to: server, path: /health, rate: 10/s } }',
   better: REQUEST_DIRECTIONS,
-  signals: (id, params) => requestSignals(id, params, `GET ${params.path} of ${params.to}`),
+  signals: (id, params) => requestSignals(id, params, `GET ${params.path} on ${params.to}`),
   shows: shownFlow,
   refuse: refuseEnds,
   chain: requestsChain,

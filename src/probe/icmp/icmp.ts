@@ -14,7 +14,7 @@ export type IcmpParams = PacketProbeParams;
 /** Echo requests (RFC 792, 4443) at a fixed rate; needs nothing at the other end, measures the way there and back. */
 export const icmp: ProbeKind<IcmpParams> = {
   name: 'icmp',
-  about: 'echo requests at a fixed rate: loss and round-trip time',
+  about: 'sends ICMP echo requests (pings) at a fixed rate, and measures loss and round-trip time',
   schema: z.strictObject(packetProbeShape),
   example: 'ping: { icmp: { from: client-a, to: server, rate: 100/s } }',
   better: { ...PACKET_DIRECTIONS, rtt: 'lower', 'rtt-max': 'lower' },

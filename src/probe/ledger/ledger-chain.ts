@@ -3,12 +3,12 @@ import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
 const TOLD: Readonly<Record<string, string>> = {
   acked: 'was acknowledged again',
   failed: 'failed',
-  unknown: 'had no certain outcome',
+  unknown: 'had an unknown outcome',
 };
 
 export function ledgerChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes(
     'told',
-    ({ keys: [client], to }) => `a request of ${client} ${TOLD[String(to)] ?? to}`,
+    ({ keys: [client], to }) => `a request from ${client} ${TOLD[String(to)] ?? to}`,
   );
 }

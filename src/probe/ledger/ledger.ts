@@ -43,7 +43,7 @@ const targets = z
     const result = (isMap ? z.record(z.string(), names) : names).safeParse(input);
     if (result.success) return result.data;
     for (const { path } of result.error.issues) {
-      const message = 'expected a node, a list of them, or a map such as { client-a: db-a }';
+      const message = 'expected a node, a list of nodes, or a map such as { client-a: db-a }';
       context.addIssue({ code: 'custom', message, path: [...path] });
     }
     return z.NEVER;
@@ -53,60 +53,68 @@ const targets = z
 export const ledger: ProbeKind<LedgerParams> = {
   name: 'ledger',
   about:
-    'numbered records that clients write to a store: which were acknowledged, and which are lost',
+    'writes numbered records to a database, and reports which records were acknowledged and which were lost',
   schema: z.strictObject({
     store: z.enum(Object.keys(stores) as [StoreName]).describe(
-      `what it is: ${Object.values(stores)
+      `database type: ${Object.values(stores)
         .map(({ about }) => about)
         .join('; ')}`,
     ),
     from: names.describe(
-      "the nodes that the clients are in, one in each; a client may run on its member's node",
+      'client nodes, with one client in each; a client can run on the same node as a database member',
     ),
     to: targets.describe(
-      'the member that they write to; of a list the next one when one fails; or a map: of each client its own',
+      'database member to write to. With a list, a client tries the next member after a failure. A map assigns members to each client',
     ),
     port: count({ min: 1, max: 65535 })
       .optional()
       .describe(
-        'where clients write: of the store, or of a proxy before it (default: its usual one)',
+        'port that the clients connect to, on the database or on a proxy in front of it (default: the standard port of the database)',
       ),
     members: names
       .optional()
       .describe(
-        'the nodes whose content counts in the end, such as those behind a proxy (default: all nodes in `to`)',
+        'nodes whose data is checked at the end of the run, such as the nodes behind a proxy (default: all nodes in `to`)',
       ),
     'member-port': count({ min: 1, max: 65535 })
       .optional()
       .describe(
-        "where those nodes' content is read, if their own port is not that of the proxy (default: that of 'port')",
+        'port for reading the data of `members`, if it differs from the proxy port (default: `port`)',
       ),
     ...requestShape({ rate: 10, timeout: 2 * NS_PER_S }),
     registers: count({ min: 0, max: 100 })
       .default(0)
       .describe(
-        'keys that all clients write and read in turn with their records, to find old values (default 0)',
+        'number of shared keys that all clients write and read between their records, to detect stale reads (default 0)',
       ),
     'read-only': names
       .optional()
       .describe(
-        "the clients in 'from' that only read the registers, so they never wait for a write (default: none)",
+        'clients in `from` that only read the registers, so they never wait for a write (default: none)',
       ),
     retry: z
       .boolean()
       .default(false)
-      .describe('write a record again until it is acknowledged, as many applications do'),
+      .describe(
+        'retry each record until it is acknowledged, as many applications do (default `false`)',
+      ),
     reconnect: z
       .boolean()
       .default(false)
-      .describe('a new connection for each request, as applications without a pool have'),
+      .describe(
+        'open a new connection for each request, like an application without a connection pool (default `false`)',
+      ),
     settle: duration({ min: 0, max: 600 * NS_PER_S })
       .default(10 * NS_PER_S)
-      .describe('how long members may take in the end to hold the same (default 10s)'),
+      .describe(
+        'how long to wait at the end of the run for all members to have the same data (default 10s)',
+      ),
     keep: z
       .boolean()
       .default(false)
-      .describe('leave the records in a database that goes on when the run is over'),
+      .describe(
+        'keep the records after the run, if the database is part of an existing lab (default `false`)',
+      ),
   }),
   example: 'orders: { ledger: { store: etcd, from: client-a, to: server, rate: 10/s } }',
   better: {
@@ -157,18 +165,18 @@ function refuseLedger(params: LedgerParams, topology: Topology): Refusal | undef
   if (unknown !== undefined) return unknown;
   const twice = from.findIndex((client, i) => from.indexOf(client) !== i);
   if (twice >= 0) {
-    const message = `'from' names '${String(from[twice])}' twice; a node has one client`;
+    const message = `'from' lists '${String(from[twice])}' twice; each node can have only one client`;
     return { message, path: ['from', twice] };
   }
   const other = isList(to) ? undefined : Object.keys(to).find((client) => !from.includes(client));
   if (other !== undefined) {
-    const message = `'to' has '${other}', which is no client of 'from'`;
+    const message = `'to' has an entry for '${other}', which is not a client in 'from'`;
     return { message, path: ['to', other], near: nearName(other, from) };
   }
   for (const client of from) {
     const own = targetsOf(params, client);
     if (own.length === 0) {
-      return { message: `'to' does not say whom '${client}' writes to`, path: ['to'] };
+      return { message: `'to' has no entry for the client '${client}'`, path: ['to'] };
     }
     const path = isList(to) ? ['to'] : ['to', client];
     for (const [index, name] of own.entries()) {
@@ -179,7 +187,7 @@ function refuseLedger(params: LedgerParams, topology: Topology): Refusal | undef
   }
   const noMember = refuseNodes(members, topology, ['members']);
   if (noMember !== undefined || membersOf(params).length > 0) return noMember;
-  const message = `'to' has only addresses; say with 'members' which nodes are read in the end`;
+  const message = `'to' contains only addresses; set 'members' to the nodes whose data is checked at the end of the run`;
   return { message, path: ['to'] };
 }
 
@@ -201,7 +209,7 @@ function refuseReadOnly(params: LedgerParams): Refusal | undefined {
   }
   if (from.some((client) => !readers.includes(client))) return undefined;
   const message = 'all clients are read-only, so there is nothing to read';
-  return { message, hint: "add a client that writes to 'from'", path: ['read-only'] };
+  return { message, hint: "add a writing client to 'from'", path: ['read-only'] };
 }
 
 const TOLD = ['acked', 'failed', 'unknown'] as const;
@@ -212,19 +220,19 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
   const ofSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
   const span = { valueType: 'duration', unit: 'ms' } as const;
   const records = { resolutionNs, valueType: 'count', unit: 'records' } as const;
-  const atEnd = 'known at the end';
+  const atEnd = 'available at the end of the run';
   return [
     ...answerSignals(id, params, {
-      ok: "requests not acknowledged, or not possible, are below their limit, over the window of 'ok'",
-      answered: 'the request begun at this moment was acknowledged in time',
-      failed: 'not acknowledged',
+      ok: "the percentage of requests that were not acknowledged or could not be sent is within the limit set by 'ok'",
+      answered: 'the request sent at this moment was acknowledged within the timeout',
+      failed: 'that were not acknowledged',
     }),
     {
       ...ofSecond,
       valueType: 'rate',
       unit: '/s',
       path: `${id}.writes`,
-      about: 'acknowledged writes in the second before, of all clients',
+      about: 'acknowledged writes of all clients in the last second',
     },
     ...from.flatMap((client): readonly SignalSpec[] => [
       {
@@ -233,37 +241,41 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
         valueType: 'state',
         states: TOLD,
         path: instance(`${id}.told`, client),
-        about: `what ${client} was told of the request begun at this moment; 'failed': surely not applied`,
+        about: `the outcome that ${client} saw for the request sent at this moment; 'failed' means definitely not applied`,
       },
       {
         ...ofSecond,
         ...span,
         path: instance(`${id}.outage`, client),
-        about: `how long ${client} had no ${isReadOnly(params, client) ? 'read answered' : 'write acknowledged'}, at each moment of that time; 0: below 1 s`,
+        about: `total length of the current period in which ${client} had no ${isReadOnly(params, client) ? 'read answered' : 'write acknowledged'}; 0 for periods under 1 s`,
       },
     ]),
-    { ...records, path: `${id}.acked`, about: `records that were acknowledged; ${atEnd}` },
+    { ...records, path: `${id}.acked`, about: `number of acknowledged records; ${atEnd}` },
     {
       ...records,
       path: `${id}.lost`,
-      about: `acknowledged records that a member lacks in the end, from the first of them on; ${atEnd}`,
+      about: `number of acknowledged records that are missing from a member at the end, dated from the first lost record; ${atEnd}`,
     },
     {
       ...span,
       resolutionNs,
       path: `${id}.lost-span`,
-      about: `from the first acknowledged record that was lost to the last one; ${atEnd}`,
+      about: `time from the first to the last acknowledged record that was lost; ${atEnd}`,
     },
     {
       ...records,
       path: `${id}.recovered`,
-      about: `records that are there though they were not acknowledged; ${atEnd}`,
+      about: `number of records that were stored although they were not acknowledged; ${atEnd}`,
     },
-    { ...records, path: `${id}.duplicated`, about: `records that are there twice; ${atEnd}` },
+    {
+      ...records,
+      path: `${id}.duplicated`,
+      about: `number of records that were stored more than once; ${atEnd}`,
+    },
     {
       ...records,
       path: `${id}.reordered`,
-      about: `records that stand after one that their client wrote later; ${atEnd}`,
+      about: `number of records that were stored after a later record of the same client; ${atEnd}`,
     },
     ...(registers === 0 ? [] : registerSignals(id, resolutionNs)),
   ];
@@ -273,14 +285,16 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
   return [
     {
       path: `${id}.stale`,
-      about: 'reads of registers that gave a value which was overwritten before; known at the end',
+      about:
+        'number of register reads that returned an already overwritten value; available at the end of the run',
       valueType: 'count',
       unit: 'reads',
       resolutionNs,
     },
     {
       path: `${id}.linearizable`,
-      about: 'one copy could have given all answers of the registers; known at the end',
+      about:
+        'the register history is linearizable: a single copy of the data could have given all responses; available at the end of the run',
       valueType: 'boolean',
       unit: '',
       resolutionNs,
@@ -300,9 +314,9 @@ function shownClients(id: string, params: LedgerParams): readonly ShownSignal[] 
         ...(to !== undefined && to !== from && other === undefined && { to }),
       },
       as: {
-        acked: { say: 'served', look: 'good' },
-        failed: { say: 'refused', look: 'bad' },
-        unknown: { say: 'no answer', look: 'bad' },
+        acked: { say: 'reachable', look: 'good' },
+        failed: { say: 'request failed', look: 'bad' },
+        unknown: { say: 'no response', look: 'bad' },
       },
     };
   });

@@ -52,7 +52,7 @@ async function readMember(member: string, options: Members): Promise<StoreConten
   const { id, lab, room } = context;
   const node = lab.node(member);
   const base = { type: 'store-content', ledger: id, member, since: room.now() } as const;
-  if (isOff(node)) return { ...base, records: null, problem: 'it has no power' };
+  if (isOff(node)) return { ...base, records: null, problem: 'the node is powered off' };
   let problem = '';
   for (const target of memberAddresses(lab, member)) {
     const connection = new StoreConnection(node, adapter, ledger);

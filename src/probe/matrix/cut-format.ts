@@ -32,7 +32,7 @@ export function cutFormat(pairs: readonly Pair[]): TextFormat {
       const cut = pairs.filter(({ from, to }) => keys.has(`${from} ${to}`));
       if (cutText(cut) === text) return undefined;
       return {
-        message: `'${text}' is not a possible cut: ${whyImpossible(written, pairs, nodes)}`,
+        message: `'${text}' is not a possible value of 'cut': ${whyImpossible(written, pairs, nodes)}`,
         expected: `${ABOUT}, such as '${cutText(pairs.slice(0, 1))}'`,
         near: cut.length > 0 ? cutText(cut) : nearName(text, [NONE]),
       };
@@ -70,6 +70,6 @@ function whyImpossible(
     ({ from, to }) => !pairs.some((pair) => pair.from === from && pair.to === to),
   );
   return absent === undefined
-    ? 'the signal writes these pairs with another order, grouping or spacing'
+    ? 'the signal uses a different order, grouping or spacing for these pairs'
     : `this matrix does not send from ${absent.from} to ${absent.to}`;
 }

@@ -4,6 +4,6 @@ export function matrixChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes('cut', ({ to }) =>
     to === 'none'
       ? 'every sender reached every receiver again'
-      : `these did not get through: ${to}`,
+      : `unreachable (sender > receiver): ${to}`,
   );
 }

@@ -47,18 +47,19 @@ export function flowOf(
 /** A flow one way for each ordered pair, so that a cut in one direction shows as such. */
 export const matrix: ProbeKind<MatrixParams> = {
   name: 'matrix',
-  about: 'datagrams from each node to each other one: who reaches whom',
+  about:
+    'sends UDP packets between all pairs of nodes, and reports which nodes can reach each other',
   schema: z.strictObject({
-    from: nodes.describe('the nodes that send'),
-    to: nodes.optional().describe('the nodes that receive (default: the same)'),
+    from: nodes.describe('source nodes'),
+    to: nodes.optional().describe('destination nodes (default: the nodes in `from`)'),
     addresses: z
       .record(z.string(), address)
       .default({})
-      .describe('by node: the address to send to, where it has several'),
+      .describe('map from node to destination address, for nodes that have several addresses'),
     family: packetProbeShape.family,
     rate: rate({ min: 1, max: 1000 })
       .default(2)
-      .describe('packets a second of each pair, 1/s to 1000/s (default 2/s)'),
+      .describe('packets per second for each pair, 1/s to 1000/s (default 2/s)'),
     size: packetProbeShape.size,
     timeout: packetProbeShape.timeout,
   }),
@@ -72,7 +73,7 @@ export const matrix: ProbeKind<MatrixParams> = {
       { ...boolean, path: `${id}.ok`, about: 'every sender reaches every receiver' },
       {
         path: `${id}.cut`,
-        about: "who does not reach whom, such as 'a, b > c; c > a, b', or 'none'",
+        about: "the unreachable pairs, such as 'a, b > c; c > a, b', or 'none'",
         valueType: 'state',
         format: cutFormat(pairs),
         unit: '',
@@ -80,7 +81,7 @@ export const matrix: ProbeKind<MatrixParams> = {
       },
       {
         path: `${id}.unreachable`,
-        about: 'pairs whose sender does not reach its receiver',
+        about: 'number of pairs where the sender cannot reach the receiver',
         valueType: 'count',
         unit: 'pairs',
         range: { min: 0, max: pairs.length, isInteger: true },
@@ -89,7 +90,7 @@ export const matrix: ProbeKind<MatrixParams> = {
       ...pairs.map(({ signal }) => ({
         ...boolean,
         path: signal,
-        about: "loss from the first node to the second is below its limit, over the window of 'ok'",
+        about: "the loss from the first node to the second is within the limit set by 'ok'",
       })),
     ];
   },
@@ -101,13 +102,13 @@ export const matrix: ProbeKind<MatrixParams> = {
     const pairs = pairsOf('', params);
     if (pairs.length === 0 || pairs.length > MOST_PAIRS) {
       return {
-        message: `these nodes make ${pairs.length} pairs`,
+        message: `these nodes form ${pairs.length} pairs`,
         expected: `1 to ${MOST_PAIRS}`,
         path: ['from'],
       };
     }
     if (pairs.length * params.rate > MOST_PACKETS_PER_S) {
-      const message = `${pairs.length} pairs at ${params.rate}/s send ${pairs.length * params.rate} packets a second`;
+      const message = `${pairs.length} pairs at ${params.rate}/s send ${pairs.length * params.rate} packets per second`;
       return { message, expected: `at most ${MOST_PACKETS_PER_S}`, path: ['rate'] };
     }
     const receivers = [...new Set(pairs.map(({ to }) => to))];
@@ -115,7 +116,7 @@ export const matrix: ProbeKind<MatrixParams> = {
     if (stranger !== undefined) {
       return {
         ...notInLab('node', stranger, receivers),
-        message: `'${stranger}' is no receiver of this matrix`,
+        message: `'${stranger}' is not a receiver in this matrix`,
         path: ['addresses', stranger],
       };
     }

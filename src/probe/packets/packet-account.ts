@@ -105,7 +105,9 @@ export class PacketAccount {
 
   add(batch: PacketBatch): void {
     if (batch.firstSequence !== this.#packets.end) {
-      throw new Error(`packet ${this.#packets.end} expected, not ${batch.firstSequence}`);
+      throw new Error(
+        `expected packet ${this.#packets.end}, but got packet ${batch.firstSequence}`,
+      );
     }
     for (const sentNs of batch.sentNs) {
       const second = this.#openSecond(sentNs);

@@ -160,7 +160,11 @@ const IP_HEADER_BYTES = { ipv4: 20, ipv6: 40 } as const;
 export function payloadBytes({ size, to }: PacketProbeParams, family: IpFamily): number {
   const least = SMALLEST_PACKET_BYTES[family];
   if (size >= least) return size - IP_HEADER_BYTES[family];
-  throw new ChaosError('lab-failed', `'${to}' has an IPv6 address: packets have ${least} bytes`, {
-    hint: `give the probe a 'size:' of ${least}B or more`,
-  });
+  throw new ChaosError(
+    'lab-failed',
+    `'${to}' has an IPv6 address, and IPv6 probe packets need at least ${least} bytes`,
+    {
+      hint: `set 'size' to ${least}B or more in the probe`,
+    },
+  );
 }

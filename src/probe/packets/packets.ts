@@ -26,13 +26,13 @@ export const packetProbeShape: {
   ...endsShape,
   rate: rate({ min: 1, max: 10_000 })
     .default(100)
-    .describe('packets a second, 1/s to 10000/s (default 100/s)'),
+    .describe('packets per second, 1/s to 10000/s (default 100/s)'),
   size: size({ min: SMALLEST_PACKET_BYTES.ipv4, max: 9000 })
     .default(84)
-    .describe('of the IP packet with its headers, 32B (IPv6: 52B) to 9000B (default 84B)'),
+    .describe('IP packet size including headers, 32B (52B for IPv6) to 9000B (default 84B)'),
   timeout: duration({ min: 1_000_000, max: 60 * NS_PER_S })
     .default(NS_PER_S)
-    .describe('a packet that takes longer is lost: 1ms to 60s (default 1s)'),
+    .describe('time after which a packet counts as lost, 1ms to 60s (default 1s)'),
 };
 
 /** What an account finds out (`sinkOf` in account-run.ts), and what it means to people. */
@@ -70,10 +70,10 @@ export function packetSignals(
   about: string,
 ): readonly SignalSpec[] {
   return accountSignals(id, perSecond, {
-    ok: `loss from ${from} to ${to} is below its limit, over the window of 'ok'`,
-    answered: 'the packet sent at this moment arrived in time',
-    loss: 'packets lost of those sent in the second before',
-    delay: [delay, `${about}: mean of the second before`, `${about}: largest of the second before`],
+    ok: `the loss from ${from} to ${to} is within the limit set by 'ok'`,
+    answered: 'the packet sent at this moment arrived within the timeout',
+    loss: 'loss among the packets sent in the last second',
+    delay: [delay, `mean ${about} in the last second`, `maximum ${about} in the last second`],
   });
 }
 
@@ -83,7 +83,7 @@ export function refusePackets(params: PacketProbeParams, topology: Topology): Re
   const least = SMALLEST_PACKET_BYTES[familyAsked(params) ?? 'ipv4'];
   if (params.size >= least) return undefined;
   const shown = formatQuantity({ dimension: 'size', value: least });
-  const message = `'size': a packet of IPv6 with a number in it has at least ${shown}`;
+  const message = `'size' must be at least ${shown} for IPv6, to fit the headers and a sequence number`;
   return { message, path: ['size'] };
 }
 

@@ -34,18 +34,21 @@ const { size: _, ...flowShape } = udpShape;
 /** A flow whose very packets are seen on the wires: unlike traceroute it knows of switches, tunnels and each single packet. */
 export const path: ProbeKind<PathParams> = {
   name: 'path',
-  about: 'datagrams one way, followed over the wires: their way, hops, detours and loops',
+  about:
+    'sends one-way UDP packets and traces them across the links, to report their path, hop count, detours and loops',
   schema: z.strictObject({
     ...flowShape,
     to: z
       .union([z.string(), z.array(z.string()).min(1)])
       .describe(
-        'the node that receives, or a list of those that may hold `address` (anycast, a virtual address): the signal `receiver` then says which did',
+        'destination node, or a list of nodes that can hold `address` (anycast or a virtual address); with a list, the `receiver` signal shows which node received the packets',
       ),
     rate: rate({ min: 1, max: 1000 })
       .default(100)
-      .describe('packets a second, 1/s to 1000/s (default 100/s)'),
-    over: names.describe('links whose crossings are counted, in a signal each (default: none)'),
+      .describe('packets per second, 1/s to 1000/s (default 100/s)'),
+    over: names.describe(
+      'links on which to count crossings; each link gets an `over` signal (default: none)',
+    ),
   }),
   example: 'flow: { path: { from: client-a, to: server, rate: 100/s } }',
   better: {
@@ -62,28 +65,35 @@ export const path: ProbeKind<PathParams> = {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const state = { valueType: 'state', unit: '', resolutionNs } as const;
     const count = { valueType: 'count', unit: 'hops', resolutionNs } as const;
-    const last = 'the last packet that arrived';
+    const last = 'the last received packet';
     return [
       ...packetSignals(id, flowTo(receivers.join(' or '), params), 'delay', 'one-way delay'),
       {
         ...state,
         path: `${id}.way`,
-        about: `the links passed by ${last}, in order, joined by ' > '`,
+        about: `the links that ${last} crossed, in order, joined by ' > '`,
         format: wayFormat(params.from, receivers, topology),
       },
-      { ...count, path: `${id}.hops`, about: `the number of links passed by ${last}` },
+      { ...count, path: `${id}.hops`, about: `number of links that ${last} crossed` },
       {
         ...count,
         path: `${id}.detour`,
-        about: 'hops beyond the fewest that the cabling allows to the same receiver',
+        about: 'number of extra hops compared with the shortest physical path to the same receiver',
       },
       ...(receivers.length > 1
-        ? [{ ...state, path: `${id}.receiver`, about: `who got ${last}`, states: receivers }]
+        ? [
+            {
+              ...state,
+              path: `${id}.receiver`,
+              about: 'the node that received the last packet',
+              states: receivers,
+            },
+          ]
         : []),
       {
         path: `${id}.looping`,
         about:
-          'the packet sent at this moment came round to one link a third time, in the same direction',
+          'the packet sent at this moment crossed the same link three times in the same direction',
         valueType: 'boolean',
         unit: '',
         resolutionNs,
@@ -91,7 +101,7 @@ export const path: ProbeKind<PathParams> = {
       ...[...new Set(params.over)].map((link) => ({
         ...count,
         path: instance(`${id}.over`, link),
-        about: `how often ${last} crossed this link, in either direction`,
+        about: `number of times that ${last} crossed this link, in either direction`,
         unit: 'crossings',
       })),
     ];
@@ -102,12 +112,12 @@ export const path: ProbeKind<PathParams> = {
   },
   refuse(params, topology) {
     if (topology.attached !== undefined) {
-      return `the links of a lab that runs already do not pass through the wire room, where packets are followed; use 'udp'`;
+      return `the path probe is not supported in an existing lab, because chaos cannot trace packets on links that it did not create; use 'udp'`;
     }
     const receivers = receiversOf(params);
     if (receivers.length > 1 && params.address === undefined) {
       return {
-        message: `'to' has several nodes; give the 'address' that they share`,
+        message: `'to' has several nodes; set 'address' to the address that they share`,
         path: ['to'],
       };
     }

@@ -23,7 +23,7 @@ export function wayFormat(
       const reason = whyImpossible(text, sender, receivers, topology);
       if (reason === undefined) return undefined;
       return {
-        message: `'${text}' is not a possible way: ${reason}`,
+        message: `'${text}' is not a possible path: ${reason}`,
         expected: `${ABOUT}, from ${sender} to ${receivers.join(' or ')}`,
         near: nearestWay(text, sender, receivers, topology),
       };
@@ -45,13 +45,13 @@ function whyImpossible(
       const [aliased, other] = linksNamed(name, topology);
       return aliased === undefined || other !== undefined
         ? `there is no link '${name}' in the lab`
-        : `the signal calls '${name}' by its name '${aliased.id}'`;
+        : `the signal uses the link name '${aliased.id}' instead of '${name}'`;
     }
     if (!touches(link, node)) return `the link '${name}' is not connected to ${node}`;
     node = farNode(link, node);
   }
   if (names.length === 0 || !receivers.includes(node)) return `it ends at ${node}`;
-  return wayText(names) === text ? undefined : `links are joined by '${SEPARATOR}'`;
+  return wayText(names) === text ? undefined : `link names must be joined by '${SEPARATOR}'`;
 }
 
 function namesIn(text: string): readonly string[] {

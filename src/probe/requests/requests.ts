@@ -20,11 +20,11 @@ export function requestShape(defaults: { readonly rate: number; readonly timeout
   return {
     rate: rate({ min: 0.01, max: 1000 })
       .default(defaults.rate)
-      .describe(`requests a second, up to 1000/s (default ${String(defaults.rate)}/s)`),
+      .describe(`requests per second, up to 1000/s (default ${String(defaults.rate)}/s)`),
     timeout: duration({ min: 1_000_000, max: 600 * NS_PER_S })
       .default(defaults.timeout)
       .describe(
-        `a request that takes longer has failed: 1ms to 10m (default ${String(defaults.timeout / NS_PER_S)}s)`,
+        `time after which a request counts as failed, 1ms to 10m (default ${String(defaults.timeout / NS_PER_S)}s)`,
       ),
   };
 }
@@ -48,11 +48,14 @@ export function answerSignals(
   { rate: perSecond }: RequestParams,
   { failed, ...about }: Pick<AccountTexts, 'ok' | 'answered'> & { readonly failed: string },
 ): readonly SignalSpec[] {
-  const delay = 'time to the answer';
   return accountSignals(id, perSecond, {
     ...about,
-    loss: `requests ${failed} of those begun in the second before (at less than 1/s: in the last one that had any)`,
-    delay: ['latency', `${delay}: mean of the same second`, `${delay}: longest of the same second`],
+    loss: `percentage of the requests sent in the last second ${failed} (below 1/s, the last second that had a request)`,
+    delay: [
+      'latency',
+      'mean response time in the last second',
+      'maximum response time in the last second',
+    ],
   });
 }
 
@@ -69,33 +72,33 @@ export function requestSignals(
     {
       ...state,
       path: `${id}.session`,
-      about: 'the connection: open, or how it was lost; a new one is opened then',
+      about: 'state of the connection: open, or how it was lost; the probe then reconnects',
       states: ['connecting', 'open', ...PROBLEMS],
     },
     {
       ...count,
       path: `${id}.lost`,
-      about: 'connections that were open and were lost, since the start',
+      about: 'number of open connections that were lost, since the start',
       unit: 'sessions',
     },
   ];
   return [
     ...answerSignals(id, params, {
-      ok: `${what}: failures are below their limit, over the window of 'ok'`,
-      answered: 'the request begun at this moment succeeded in time',
+      ok: `${what}: the failure rate is within the limit set by 'ok'`,
+      answered: 'the request sent at this moment succeeded within the timeout',
       failed: 'that failed',
     }),
     {
       ...count,
       path: `${id}.failed`,
       about:
-        'requests that failed, since the first result; unknown after a request without a result',
+        'number of failed requests since the first result; unknown after a request without a result',
       unit: 'requests',
     },
     {
       ...state,
       path: `${id}.problem`,
-      about: "why the last request failed or has no result; 'none': it succeeded",
+      about: "why the last request failed or has no result; 'none' if it succeeded",
       states: ['none', ...PROBLEMS, ...UNKNOWN_PROBLEMS],
     },
     ...(params.session === true ? ofSession : []),
@@ -105,7 +108,9 @@ export function requestSignals(
 export const sessionKey: z.ZodType<boolean> = z
   .boolean()
   .default(false)
-  .describe('all requests over one connection, as a long session has it (default: one for each)');
+  .describe(
+    'send all requests over one long-lived connection (default: a new connection for each request)',
+  );
 
 export const REQUEST_DIRECTIONS: Directions = {
   ...PACKET_DIRECTIONS,

@@ -23,17 +23,18 @@ export interface TcpParams extends ProbeEnds, RequestParams {
 /** Connections as users have them: one for each request, or one that has to live through everything. */
 export const tcp: ProbeKind<TcpParams> = {
   name: 'tcp',
-  about: 'TCP connections: failures, latency, and whether a long session survives',
+  about:
+    'opens TCP connections, and measures failures, latency and whether a long-lived session survives',
   schema: z.strictObject({
     ...endsShape,
     port: count({ min: 1, max: 65535 })
       .optional()
-      .describe('of a service there (default: a server of ours that sends back what it gets)'),
-    send: z.string().optional().describe('what that service is sent, such as "PING\\r\\n"'),
+      .describe('port of a service on the destination (default: chaos starts its own echo server)'),
+    send: z.string().optional().describe('data to send to the service, such as `"PING\\r\\n"`'),
     expect: pattern
       .optional()
       .describe(
-        'a regular expression that its answer has to match (default: a connection is enough)',
+        'regular expression that the response must match (default: a successful connection is enough)',
       ),
     session: sessionKey,
     ...requestShape({ rate: 10, timeout: 1e9 }),
@@ -48,15 +49,15 @@ export const tcp: ProbeKind<TcpParams> = {
   refuse(params, topology) {
     const { to, port, send, expect, session } = params;
     if (port === undefined && isAddress(to)) {
-      const message = `'to' must be a node (the server is a socket in it), unless a 'port' says which service answers`;
+      const message = `without 'port', 'to' must be a node, because chaos starts an echo server in it; set 'port' to connect to an address`;
       return { message, path: ['to'] };
     }
     if (port === undefined && (send !== undefined || expect !== undefined)) {
       const key = send === undefined ? 'expect' : 'send';
-      return { message: `'${key}' is for a service of the lab; give its port`, path: [key] };
+      return { message: `'${key}' needs 'port', the port of a service in the lab`, path: [key] };
     }
     if (session && port !== undefined && (send === undefined || expect === undefined)) {
-      return { message: `'session' needs something to say: send and expect`, path: ['session'] };
+      return { message: `'session' with 'port' needs both 'send' and 'expect'`, path: ['session'] };
     }
     return refuseEnds(params, topology);
   },

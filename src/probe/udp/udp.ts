@@ -20,18 +20,18 @@ export const udpShape: { readonly [K in keyof Required<UdpParams>]: z.ZodType<Ud
   ...packetProbeShape,
   port: count({ min: 1, max: 65535 })
     .optional()
-    .describe('of the receiver (default: one that follows from the name of the probe)'),
+    .describe('destination port (default: derived from the probe name)'),
   'source-port': count({ min: 1, max: 65535 })
     .optional()
     .describe(
-      'of the sender: bonds and routers choose among several ways by it (default: one that follows from the name of the probe, so that probes spread as users do)',
+      'source port, which affects the path that bonds and ECMP routers select (default: derived from the probe name, so that probes spread across paths like real users)',
     ),
 };
 
 /** Datagrams one way, from a socket in `from` to a socket in `to`: both are ours, on one clock, so delay is exact. */
 export const udp: ProbeKind<UdpParams> = {
   name: 'udp',
-  about: 'datagrams one way at a fixed rate: loss and one-way delay',
+  about: 'sends one-way UDP packets at a fixed rate, and measures loss and one-way delay',
   schema: z.strictObject(udpShape),
   example: 'users-a: { udp: { from: client-a, to: server, rate: 100/s } }',
   better: { ...PACKET_DIRECTIONS, delay: 'lower', 'delay-max': 'lower' },
@@ -39,7 +39,7 @@ export const udp: ProbeKind<UdpParams> = {
   shows: shownFlow,
   refuse(params, topology) {
     if (isAddress(params.to)) {
-      const message = `'to' must be a node (the receiver is a socket in it); give its address by 'address'`;
+      const message = `'to' must be a node, because chaos opens the receiving socket in it; use 'address' to select the destination address`;
       return { message, path: ['to'] };
     }
     return refusePackets(params, topology);
