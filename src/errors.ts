@@ -1,15 +1,16 @@
-/** Every way in which chaos can refuse or fail. Each code has a line in docs/reference/errors.md (a test keeps them in step). */
+/** The category of a {@link ChaosError}. docs/reference/errors.md describes each code, and a test keeps the two in sync. */
 export type ErrorCode =
-  | 'usage' // the command line is wrong
-  | 'invalid' // a scenario, lab or topology file is wrong (one or more problems)
-  | 'not-found' // a file, run, lab or node that was named does not exist
-  | 'not-yet' // parsed and understood, but not executable in this version
+  | 'usage' // the command line is invalid
+  | 'invalid' // a scenario, lab or topology file has one or more problems
+  | 'not-found' // a named file, run, lab or node does not exist
+  | 'not-yet' // the input is valid, but this version cannot execute it
   | 'cannot-run-here' // the machine lacks something that the run needs
-  | 'lab-failed' // the lab could not be brought up
-  | 'stalled' // lab time stood still
+  | 'lab-failed' // the lab failed to start
+  | 'stalled' // lab time stopped advancing
   | 'interrupted' // Ctrl-C or SIGTERM
-  | 'bug'; // a broken promise of our own
+  | 'bug'; // an internal error
 
+/** A location in an input file. */
 export interface SourcePosition {
   readonly file: string;
   /** 1-based */
@@ -18,16 +19,16 @@ export interface SourcePosition {
   readonly column: number;
 }
 
-/** One thing that is wrong in a file that the user wrote. */
+/** One error in an input file, such as a scenario or a lab. */
 export interface Problem {
   readonly position: SourcePosition;
-  /** what is wrong, naming the thing */
+  /** Describes the error. */
   readonly message: string;
-  /** what was expected, in the user's words */
+  /** Describes the valid values. */
   readonly expected?: string;
-  /** the nearest name that exists */
+  /** The most similar existing name, if the error looks like a typo. */
   readonly near?: string;
-  /** what to do */
+  /** How to fix the error. */
   readonly hint?: string;
 }
 
@@ -37,10 +38,12 @@ export interface ChaosErrorDetails {
   readonly cause?: unknown;
 }
 
-/** The one error class for operational errors. A broken invariant is an assertion instead. */
+/** The class of all operational errors. Violated invariants throw assertion errors instead. */
 export class ChaosError extends Error {
   readonly code: ErrorCode;
+  /** How to fix the error, if known. */
   readonly hint: string | undefined;
+  /** The individual errors in an input file. Empty for other errors. */
   readonly problems: readonly Problem[];
 
   constructor(code: ErrorCode, message: string, details: ChaosErrorDetails = {}) {
@@ -52,7 +55,7 @@ export class ChaosError extends Error {
   }
 }
 
-/** One problem as the lines that a person reads: `file:line:column: message`, then what was expected, near names, a hint. */
+/** Formats a problem as `file:line:column: message`, followed by lines for the expected value, a similar name and the hint. */
 export function formatProblem(problem: Problem): string {
   const { file, line, column } = problem.position;
   const lines = [`${file}:${line}:${column}: ${problem.message}`];

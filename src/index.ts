@@ -1,6 +1,6 @@
 /**
- * What other programs may build on: reading and planning scenarios, judging runs, rendering reports. All of that is
- * pure (texts and JSON in, values out), so it needs no kernel, no root, and no lab. `run` does what `chaos run` does.
+ * The library API. `run` runs a scenario like `chaos run`. The other functions read and plan scenarios, evaluate runs and
+ * render reports. They are pure (text and JSON in, values out), so they need no kernel, no root privileges and no lab.
  */
 export { run, type RunOptions } from './runner/run-scenario.ts';
 export type { ScenarioRun } from './runner/scenario-run.ts';

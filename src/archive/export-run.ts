@@ -121,7 +121,7 @@ function layerSources({ base, node, directories }: RecordedLayers): readonly Sou
 async function verifyByReplay(file: string, caller: Caller): Promise<void> {
   const { signal } = caller.interrupts;
   caller.say(
-    'Another build of chaos with the same engine made this run. Replaying the archive to verify it...',
+    'This run was made by another build of chaos with the same engine. Replaying the archive to verify it...',
   );
   using archive = await UnpackedArchive.open(file, signal);
   const replay = await replayArchive(archive, archive.temporaryPath('replay'), ['--quiet'], caller);
@@ -130,7 +130,7 @@ async function verifyByReplay(file: string, caller: Caller): Promise<void> {
   const problem = 'differences' in replay ? 'gives a different run' : 'failed';
   throw new ChaosError(
     'cannot-run-here',
-    `Cannot export the run: a replay with this build of chaos ${problem}.`,
-    { hint: 'Install or check out the chaos that made the run, and export with it.' },
+    `cannot export the run: a replay with this build of chaos ${problem}`,
+    { hint: 'install or check out the version of chaos that made the run, and export with it' },
   );
 }

@@ -19,8 +19,8 @@ export interface ExportableRun {
 export async function readExportableRun(directory: string): Promise<ExportableRun> {
   const run = readReplay(directory).repeats;
   const reject = (reason: string): ChaosError =>
-    new ChaosError('usage', `Cannot export ${directory}: ${reason}.`, {
-      hint: 'Run the scenario again and export the new run. To share only the result, send report.html.',
+    new ChaosError('usage', `cannot export ${directory}: ${reason}`, {
+      hint: 'run the scenario again and export the new run. To share only the result, send report.html',
     });
   if (isWrittenTo(directory)) throw reject('the run is still in progress');
   const { images, sources } = run;

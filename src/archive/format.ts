@@ -63,8 +63,8 @@ export function parseManifest(text: string, file: string): ArchiveManifest {
   if (schema !== undefined && schema !== ARCHIVE_SCHEMA) {
     throw new ChaosError(
       'invalid',
-      `${file} has the format ${schema}, but this version of chaos reads only ${ARCHIVE_SCHEMA}.`,
-      { hint: 'Upgrade chaos.' },
+      `${file} has the format ${schema}, but this version of chaos reads only ${ARCHIVE_SCHEMA}`,
+      { hint: 'upgrade chaos' },
     );
   }
   const parsed = manifestSchema.safeParse(value);

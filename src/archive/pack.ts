@@ -45,7 +45,7 @@ export function packArchive(
   const manifest: ArchiveManifest = { ...about, members: entries.length, bytes };
   const limit = exceededLimit(manifest);
   if (limit !== undefined) {
-    throw new ChaosError('usage', `The archive would be too large to replay: ${limit}.`);
+    throw new ChaosError('usage', `the archive would be too large to replay: ${limit}`);
   }
   return compress(tarOf([textEntry(MANIFEST_MEMBER, jsonText(manifest)), ...entries]));
 }
@@ -102,7 +102,7 @@ function diskEntry({ path, name, status }: Member, nameByInode: Map<string, stri
 }
 
 function unsupported(path: string, reason: string): ChaosError {
-  return new ChaosError('usage', `Cannot put ${path} into an archive: it ${reason}.`);
+  return new ChaosError('usage', `cannot put ${path} into an archive: it ${reason}`);
 }
 
 function* chunksOf(path: string, size: number): Generator<Buffer, void> {
@@ -112,7 +112,7 @@ function* chunksOf(path: string, size: number): Generator<Buffer, void> {
       const chunk = Buffer.allocUnsafe(Math.min(left, READ_BYTES));
       const length = readSync(file, chunk);
       if (length === 0)
-        throw new ChaosError('cannot-run-here', `${path} changed during the export.`);
+        throw new ChaosError('cannot-run-here', `${path} changed during the export`);
       left -= length;
       yield chunk.subarray(0, length);
     }

@@ -31,8 +31,8 @@ export class PartialFile implements Disposable {
   /** @throws ChaosError 'usage' if the target exists and is not an exported run */
   constructor(target: string) {
     if (!exists(dirname(target))) {
-      throw new ChaosError('usage', `The directory ${dirname(target)} does not exist.`, {
-        hint: 'Create it, or name another file with --out.',
+      throw new ChaosError('usage', `the directory ${dirname(target)} does not exist`, {
+        hint: 'create it, or choose another file with --out',
       });
     }
     const existing = lstatSync(target, { throwIfNoEntry: false });
@@ -40,8 +40,8 @@ export class PartialFile implements Disposable {
       const problem = existing.isDirectory()
         ? 'is a directory'
         : 'exists and is not an exported run';
-      throw new ChaosError('usage', `${target} ${problem}.`, {
-        hint: 'Name another file with --out.',
+      throw new ChaosError('usage', `${target} ${problem}`, {
+        hint: 'choose another file with --out',
       });
     }
     this.#target = target;
@@ -49,7 +49,7 @@ export class PartialFile implements Disposable {
     this.#fd = this.#named(() => openOwnFile(this.path, constants.O_WRONLY | constants.O_CREAT));
     if (tryLock(this.#fd) === 'taken') {
       closeSync(this.#fd);
-      throw new ChaosError('usage', `Another export is writing ${target}.`);
+      throw new ChaosError('usage', `another export is writing ${target}`);
     }
     fchmodSync(this.#fd, FOR_OWNER.file);
     ftruncateSync(this.#fd);

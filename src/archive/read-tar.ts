@@ -67,7 +67,7 @@ export async function readTar(
     for await (const chunk of chunksOf(file, encoding)) {
       signal.throwIfAborted();
       position += chunk.length;
-      if (position > maxPosition) throw new Error('it contains data that belongs to no member');
+      if (position > maxPosition) throw new Error('it contains data outside its members');
       await awaitStep(() => tar.write(chunk, settle));
     }
     await awaitStep(() => tar.end(settle));

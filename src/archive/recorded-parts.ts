@@ -18,9 +18,9 @@ import { addFile } from '../runner/run-sources.ts';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 const EXPORT_A_REPLAY =
-  'Or run "chaos replay" on it, check that the new run still shows what you need, and export the new run.';
+  'Or run "chaos replay" on it, check that the new run still shows what you need, and export the new run';
 
-const IMAGES_HINT = `Export the run on the machine and as the user that made it. ${EXPORT_A_REPLAY}`;
+const IMAGES_HINT = `export the run on the machine and as the user that made it. ${EXPORT_A_REPLAY}`;
 
 /** @throws ChaosError 'cannot-run-here' unless this installation has the engine that made the run */
 export function checkEngine({ build }: RunFile): void {
@@ -28,9 +28,9 @@ export function checkEngine({ build }: RunFile): void {
   if (installed === build.engine) return;
   throw new ChaosError(
     'cannot-run-here',
-    `Cannot export the run: chaos was upgraded or rebuilt since. The run used engine ${build.engine} of chaos ${build.chaos}, and this installation has engine ${installed}.`,
+    `cannot export the run: chaos was upgraded or rebuilt after the run. The run used engine ${build.engine} of chaos ${build.chaos}, and this installation has engine ${installed}`,
     {
-      hint: `Install or check out the chaos that made the run, and export with it. ${EXPORT_A_REPLAY}`,
+      hint: `install or check out the version of chaos that made the run, and export with it. ${EXPORT_A_REPLAY}`,
     },
   );
 }
@@ -113,7 +113,7 @@ function findEngineLayers(
   }
   throw new ChaosError(
     'cannot-run-here',
-    `Cannot export the run: no layers in the caches match its image digest ${recorded}. The image "base" or "engine" was removed, or chaos was upgraded.`,
+    `cannot export the run: no layers in the caches match its image digest ${recorded}. The image "base" or "engine" was removed, or chaos was upgraded`,
     { hint: IMAGES_HINT },
   );
 }
@@ -140,8 +140,10 @@ function isIntact(layer: string, digest: string): boolean {
 
 function unavailable(part: string, changedCopy: string | undefined): ChaosError {
   const problem =
-    changedCopy === undefined ? 'is in no cache' : `has changed since the run (${changedCopy})`;
-  return new ChaosError('cannot-run-here', `Cannot export the run: its ${part} ${problem}.`, {
+    changedCopy === undefined
+      ? 'is not in any cache'
+      : `has changed since the run (${changedCopy})`;
+  return new ChaosError('cannot-run-here', `cannot export the run: its ${part} ${problem}`, {
     hint: IMAGES_HINT,
   });
 }

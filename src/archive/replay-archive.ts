@@ -31,6 +31,6 @@ export async function replayArchive(
   }
   throw new ChaosError(
     'cannot-run-here',
-    `The archive's copy of chaos ended without a result (exit code ${String(exitCode)}).`,
+    `the archive's copy of chaos ended without a result (exit code ${String(exitCode)})`,
   );
 }

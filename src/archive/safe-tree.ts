@@ -48,7 +48,8 @@ export class SafeTree implements Disposable {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'EEXIST') throw rejected(name, 'occurs twice');
-      if (code === 'ENAMETOOLONG') throw rejected(name.slice(0, 200), 'has too long a name');
+      if (code === 'ENAMETOOLONG')
+        throw rejected(name.slice(0, 200), 'has a name that is too long');
       throw error;
     }
   }
@@ -85,7 +86,7 @@ export class SafeTree implements Disposable {
       this.#files.add(name);
     } else if (type === 'link') {
       if (!this.#files.has(target))
-        throw rejected(name, 'is a hard link to no file of the archive');
+        throw rejected(name, 'is a hard link to a file that is not in the archive');
       linkSync(join(this.#parent, target), path);
     } else if (type === 'symlink') {
       symlinkSync(target, path);

@@ -17,7 +17,7 @@ import {
 import { readTar, type MemberSink } from './read-tar.ts';
 import { SafeTree } from './safe-tree.ts';
 
-const OTHER_PLACE = 'Set XDG_STATE_HOME to a directory on another file system.';
+const OTHER_PLACE = 'set XDG_STATE_HOME to a directory on another file system';
 
 /** @throws ChaosError 'invalid' unless the file starts like an exported run */
 export function requireArchive(file: string): 'gzip' | 'tar' {
@@ -28,8 +28,8 @@ export function requireArchive(file: string): 'gzip' | 'tar' {
     throw fileError(error, { does: 'read', path: file }) ?? error;
   }
   if (encoding !== undefined) return encoding;
-  throw new ChaosError('invalid', `${file} is neither a run directory nor an exported run.`, {
-    hint: 'Name a directory under reports/, or an archive that "chaos export" wrote.',
+  throw new ChaosError('invalid', `${file} is neither a run directory nor an exported run`, {
+    hint: 'give a directory in reports/, or an archive that "chaos export" wrote',
   });
 }
 
@@ -78,8 +78,8 @@ function explain(cause: unknown, file: string, parent: string): ChaosError {
   if (systemError !== undefined) return systemError;
   const isCut = /unexpected end of (?:file|data)/i.test(messageOf(cause));
   const problem = isCut ? 'is truncated' : `is damaged: ${messageOf(cause)}`;
-  return new ChaosError('invalid', `The archive ${file} ${problem}.`, {
-    hint: 'Copy it again, or export the run again.',
+  return new ChaosError('invalid', `the archive ${file} ${problem}`, {
+    hint: 'copy it again, or export the run again',
     cause,
   });
 }
@@ -162,19 +162,19 @@ function hashing(onEnd: (hash: Hash) => void): MemberSink {
 function checkFits(manifest: ArchiveManifest, file: string, parent: string): void {
   const limit = exceededLimit(manifest);
   if (limit !== undefined) {
-    throw new ChaosError('invalid', `The archive ${file} is too large to unpack: ${limit}.`);
+    throw new ChaosError('invalid', `the archive ${file} is too large to unpack: ${limit}`);
   }
   if (manifest.platform !== thisPlatform()) {
     throw new ChaosError(
       'cannot-run-here',
-      `The archive ${file} is for ${manifest.platform}, but this machine is ${thisPlatform()}.`,
+      `the archive ${file} is for ${manifest.platform}, but this machine is ${thisPlatform()}`,
     );
   }
   const { bavail, bsize } = statfsSync(parent);
   if (bavail * bsize >= manifest.bytes) return;
   throw new ChaosError(
     'cannot-run-here',
-    `Cannot unpack ${file}: it needs ${megabytes(manifest.bytes)}, but ${parent} has ${megabytes(bavail * bsize)} free.`,
+    `cannot unpack ${file}: it needs ${megabytes(manifest.bytes)}, but ${parent} has ${megabytes(bavail * bsize)} free`,
     { hint: OTHER_PLACE },
   );
 }

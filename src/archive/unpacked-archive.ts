@@ -77,7 +77,7 @@ export class UnpackedArchive implements Disposable {
     const [code, signal] = exit as [number | null, string];
     if (code !== null) return code;
     interrupts.signal.throwIfAborted();
-    throw new ChaosError('cannot-run-here', `The archive's copy of chaos was killed by ${signal}.`);
+    throw new ChaosError('cannot-run-here', `the archive's copy of chaos was killed by ${signal}`);
   }
 
   [Symbol.dispose](): void {
@@ -99,15 +99,15 @@ export class UnpackedArchive implements Disposable {
     const missing = [...needed, this.#archivedNode].find((path) => !isFile(path));
     if (missing !== undefined) {
       const name = missing.slice(this.#root.length + 1);
-      throw new ChaosError('invalid', `The archive ${file} is damaged: it has no ${name}.`);
+      throw new ChaosError('invalid', `the archive ${file} is damaged: it has no ${name}`);
     }
     try {
       accessSync(this.#archivedNode, constants.X_OK);
     } catch (cause) {
       throw new ChaosError(
         'cannot-run-here',
-        `Cannot replay ${file}: programs in ${dirname(this.#root)} are not executable.`,
-        { hint: 'Set XDG_STATE_HOME to a directory that is not mounted with noexec.', cause },
+        `cannot replay ${file}: programs in ${dirname(this.#root)} are not executable`,
+        { hint: 'set XDG_STATE_HOME to a directory that is not mounted with noexec', cause },
       );
     }
   }

@@ -60,7 +60,7 @@ export function abilities(parts: readonly KernelPart[] = []): Abilities {
   const lacking = parts.filter((part) => UNKNOWN.test(answers.get(keyOf(part)) ?? ''));
   const yes = (name: string): boolean => answers.get(name) === 'yes';
   const said = TRIES.filter((name) => !yes(name)).map((name) => {
-    const answer = answers.get(name) ?? 'not tried: there is no namespace';
+    const answer = answers.get(name) ?? 'not tested: cannot create a namespace';
     return [name, answer.replace(/^no /, '').trim()] as const;
   });
   return {

@@ -76,7 +76,7 @@ export async function buildKernel(options: BuildKernelOptions): Promise<Embedded
   makeCacheDirectory(cache);
   const waited = new AbortController();
   const lock = await lockDirectory(cache, (holder) => {
-    options.progress(`another build is going on (pid ${holder}): waiting for it`);
+    options.progress(`waiting for another build to finish (pid ${holder})`);
     void followBuilds(cache, options, waited.signal);
   });
   waited.abort();
@@ -124,7 +124,7 @@ function buildLocked(
     const directory = join(cache, info.digest);
     install(linux, info, directory);
     if (into !== undefined) {
-      options.progress('packing its source');
+      options.progress('packing the source');
       const archive = join(directory, SOURCE_ARCHIVE);
       await buildCommand(
         ['tar', '--force-local', ...SAME_ARCHIVE, '-cf', archive, '-C', work.tree, '.'],

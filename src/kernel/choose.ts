@@ -75,12 +75,12 @@ export async function chooseKernel(
     refuseShort(offered.short?.host ?? []);
     return { kernel: 'host', clock: 'real', why: slow };
   }
-  const why = `the host's kernel has no ${namesOf(lacks)}`;
+  const why = `the host kernel has no ${namesOf(lacks)}`;
   const { embedded: kernel, noGuests } = offered;
   if (kernel === undefined || noGuests !== undefined)
     throw new ChaosError(
       'cannot-run-here',
-      `${why}, and ${noGuests?.what ?? 'there is no embedded kernel'}`,
+      `${why}, and ${noGuests?.what ?? 'no embedded kernel is installed'}`,
       { hint: [noGuests?.fix ?? buildHint(needs.config), ...lacks.map(fixOf)].join('\n  or: ') },
     );
   return embedded('real', needs, offered, `${why}; ${slow}`);
@@ -117,11 +117,11 @@ function whyNotWarp(
   { embedded: kernel, noGuests, building }: KernelOffers,
 ): string | undefined {
   if (asked.clock === 'real')
-    return 'the real clock was asked for; without it idle time is skipped';
-  const build = `${buildHint(needs.config)} makes one, once, and idle time is skipped`;
+    return 'requested with --clock real; the warp clock would skip idle time';
+  const build = `to skip idle time, run ${buildHint(needs.config)} once`;
   if (kernel?.warp !== true && building !== undefined)
     return `the embedded kernel is still being built (${shareText(building.share ?? 0, building.leftMs)})`;
-  if (kernel === undefined) return `there is no embedded kernel (${build})`;
+  if (kernel === undefined) return `no embedded kernel is installed (${build})`;
   if (!kernel.warp || !kernel.wires) return `${kernel.path} has no warp clock (${build})`;
   if (noGuests !== undefined) return noGuests.what;
   return needs.refuses?.({ kernel: 'embedded', clock: 'warp' });
@@ -137,7 +137,7 @@ export function hostLacks(needs: KernelNeeds, host: Abilities): readonly Lack[] 
     return [
       {
         what: 'namespaces for this user',
-        fix: 'sudo (root may always), or: sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0',
+        fix: 'use sudo, or run sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0',
       },
     ];
   const modules = 'apt-get install linux-modules-extra-$(uname -r)';
@@ -179,17 +179,17 @@ function missingTool(host: Abilities, name: string): string | undefined {
 
 function onHost(needs: KernelNeeds, asked: KernelAsked, offered: KernelOffers): KernelChoice {
   if (asked.clock === 'warp')
-    throw new ChaosError('usage', 'the host kernel has the real clock only', {
+    throw new ChaosError('usage', 'the host kernel only supports real time', {
       hint: '--kernel embedded --clock warp',
     });
   const lacks = hostLacks(needs, offered.host);
   if (lacks.length > 0)
-    throw new ChaosError('cannot-run-here', `the host's kernel has no ${namesOf(lacks)}`, {
+    throw new ChaosError('cannot-run-here', `the host kernel has no ${namesOf(lacks)}`, {
       hint: [...lacks.map(fixOf), '--kernel embedded'].join('\n  or: '),
     });
   refuseShort(offered.short?.host ?? []);
   const fast = whyNotWarp(needs, { ...asked, clock: 'auto' }, offered) === undefined;
-  const why = fast ? 'asked for; in the embedded kernel idle time would be skipped' : 'asked for';
+  const why = fast ? 'as requested; the embedded kernel would skip idle time' : 'as requested';
   return { kernel: 'host', clock: 'real', why };
 }
 
@@ -207,15 +207,15 @@ function embedded(
 ): KernelChoice {
   const fix = { hint: buildHint(config) };
   if (kernel === undefined)
-    throw new ChaosError('cannot-run-here', 'there is no embedded kernel on this machine', fix);
+    throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', fix);
   if (!kernel.wires)
     throw new ChaosError(
       'cannot-run-here',
-      `${kernel.path} has no nftables netdev forwarding, of which the wires of a lab are made`,
+      `${kernel.path} has no nftables netdev forwarding, which lab links need`,
       fix,
     );
   if (clock === 'warp' && !kernel.warp)
-    throw new ChaosError('cannot-run-here', `${kernel.path} has the real clock only`, fix);
+    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, fix);
   refuseShort([...(noGuests === undefined ? [] : [noGuests]), ...(short?.embedded ?? [])]);
   return { kernel: 'embedded', clock, why };
 }

@@ -82,7 +82,10 @@ async function configure(
   const result = readFileSync(join(out, '.config'), 'utf8');
   const lost = ESSENTIAL.filter((name) => !result.includes(`\nCONFIG_${name}=y\n`));
   if (lost.length > 0)
-    throw new ChaosError('cannot-run-here', `this kernel source has no ${lost.join(', ')}`);
+    throw new ChaosError(
+      'cannot-run-here',
+      `this kernel source lacks required options: ${lost.join(', ')}`,
+    );
 }
 
 async function compileWith(

@@ -46,7 +46,7 @@ export function node(): DoctorCheck {
     name: 'node',
     ok,
     optional: false,
-    detail: `${process.version}, asked: ${engines.node}`,
+    detail: `${process.version} (required: ${engines.node})`,
   };
 }
 
@@ -142,7 +142,7 @@ export function cache(environment: NodeJS.ProcessEnv): DoctorCheck {
   const problem = [...places].map(tryWriteAndRun).find((one) => one !== undefined);
   const check = { name: 'cache', optional: true };
   if (problem === undefined) return { ...check, ok: true, detail: `${directory} is writable` };
-  const detail = `nothing can be built in ${directory} (${problem}). Set XDG_CACHE_HOME to another directory`;
+  const detail = `cannot build in ${directory} (${problem}). Set XDG_CACHE_HOME to another directory`;
   return { ...check, ok: false, detail };
 }
 
@@ -176,15 +176,15 @@ export function confinement(
   { warp }: Pick<EmbeddedKernel, 'warp'>,
   { unconfined }: Pick<Booted, 'unconfined'>,
 ): DoctorCheck {
-  const why = warp ? unconfined : 'a packaged kernel has none';
+  const why = warp ? unconfined : "the distribution's kernel is not confined";
   return {
-    name: 'confined guests',
+    name: 'kernel confinement',
     ok: why === undefined,
     optional: true,
     detail:
       why === undefined
-        ? "the embedded kernel's process has nothing of this machine"
-        : `${why}: run only labs that you trust (Landlock is in Linux since 5.13)`,
+        ? "the embedded kernel's process is isolated from this machine"
+        : `${why}: run only labs that you trust (confinement needs Landlock, in Linux 5.13 or later)`,
   };
 }
 
@@ -196,8 +196,8 @@ export function fixedAddresses(): DoctorCheck {
     ok,
     optional: true,
     detail: ok
-      ? 'address randomisation can be switched off'
-      : 'personality(2) is refused (Docker: --security-opt seccomp=unconfined): runs do not repeat',
+      ? 'address space randomization can be disabled'
+      : 'personality(2) is blocked, so runs are not reproducible (in Docker, use --security-opt seccomp=unconfined)',
   };
 }
 
@@ -217,10 +217,10 @@ export function limits(size: LabSize, kernel: KernelName): DoctorCheck {
   const lacks = shortages(size, kernel, limitsHere());
   const detail = lacks.map(({ what, fix }) => `${what}: ${fix}`).join('; ');
   return {
-    name: kernel === 'host' ? 'limits' : 'limits of the embedded kernel',
+    name: kernel === 'host' ? 'limits' : 'embedded kernel limits',
     ok: lacks.length === 0,
     optional: true,
-    detail: detail === '' ? 'memory, processes and open files are enough' : detail,
+    detail: detail === '' ? 'enough memory, processes and open files' : detail,
   };
 }
 
@@ -244,11 +244,15 @@ export function whichChaos(): DoctorCheck {
   const found = findProgram('chaos', process.env['PATH'] ?? '');
   const check = { name: 'chaos on PATH', optional: true };
   if (found === undefined)
-    return { ...check, ok: false, detail: `none; use npx chaos, or: npm link in ${packageRoot}` };
+    return {
+      ...check,
+      ok: false,
+      detail: `not found; use npx chaos, or run npm link in ${packageRoot}`,
+    };
   const real = realpathSync(found);
   const ours = real === join(realpathSync(packageRoot), 'dist', 'cli', 'main.js');
   const detail = ours
-    ? `${found} is this one`
-    : `${real} is another program (Chaos Toolkit?) or a wrapper script. If it does not start this one, use chaoslab`;
+    ? `${found} is this installation`
+    : `${real} is another program (perhaps Chaos Toolkit) or a wrapper script. If it does not start this installation, use chaoslab`;
   return { ...check, ok: ours, detail };
 }

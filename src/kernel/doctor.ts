@@ -49,8 +49,7 @@ export async function doctor({
     if (!verdict.ok || tryNode === undefined) return verdict;
     const { clock } = verdict;
     const { outcome, detail } = await tryNode({ kernel, clock, memoryMb: size.guestMemoryMb });
-    const name =
-      kernel === 'host' ? "a node on the host's kernel" : 'a node in the embedded kernel';
+    const name = kernel === 'host' ? 'a node on the host kernel' : 'a node in the embedded kernel';
     const check = { name, ok: outcome === 'passed', optional: true, detail };
     return { clock, ok: outcome !== 'failed', checks: [...verdict.checks, check] };
   };
@@ -68,9 +67,7 @@ export async function doctor({
     name: 'a kernel for labs',
     ok: host.ok || embedded.ok,
     optional: false,
-    detail: `${host.ok ? 'the host runs labs' : 'the host does not run labs'}; ${
-      embedded.ok ? 'the embedded kernel does' : 'the embedded kernel does not'
-    }`,
+    detail: `the host kernel ${host.ok ? 'can' : 'cannot'} run labs; the embedded kernel ${embedded.ok ? 'can' : 'cannot'}`,
     // the first is the kernel itself
     ...(!host.ok && embedded.checks[0]?.ok === false && { fix: ['chaos', 'kernel', 'build'] }),
   };
@@ -117,20 +114,23 @@ function hostChecks(size: LabSize): Verdict {
       name: 'namespaces',
       ok: host.namespaces !== null,
       optional: true,
-      detail: host.namespaces === null ? 'refused to this user' : `as ${host.namespaces}`,
+      detail:
+        host.namespaces === null
+          ? 'not permitted for this user'
+          : `available as ${host.namespaces}`,
     },
     ...(['veth', 'bridge', 'nftNetdev'] as const).map((name) => ({
       name: name === 'nftNetdev' ? 'nftables netdev forwarding' : name,
       ok: host[name],
       optional: true,
-      detail: host[name] ? 'works in a fresh namespace' : (host.said[name] ?? ''),
+      detail: host[name] ? 'works in a new namespace' : (host.said[name] ?? ''),
     })),
     {
       name: 'netem',
       ok: host.netem,
       optional: true,
       detail: host.netem
-        ? 'works in a fresh namespace'
+        ? 'works in a new namespace'
         : `${host.said['netem'] ?? ''} (scenarios with delay or burst loss run in the embedded kernel)`,
     },
     limits,
@@ -143,7 +143,7 @@ async function embeddedChecks(size: LabSize): Promise<Verdict> {
   const build = ['chaos', 'kernel', 'build'];
   if (kernel === undefined) {
     const detail =
-      'not built: runs take as long as their lab time, and have no netem if the host has none';
+      'not built: runs use real time, and can only use netem if the host kernel has it';
     const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
     if (process.arch !== 'x64') {
       const { name, optional } = check;
@@ -156,7 +156,7 @@ async function embeddedChecks(size: LabSize): Promise<Verdict> {
     return { clock: 'real', ok: false, checks: [check, ...tries.buildTools()] };
   }
   if (!kernel.wires) {
-    const detail = `${kernel.path} has no nftables netdev forwarding: no wires, so no labs`;
+    const detail = `${kernel.path} has no nftables netdev forwarding, which lab links need`;
     const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
     return { clock: 'real', ok: false, checks: [check, ...tries.buildTools()] };
   }
@@ -165,7 +165,7 @@ async function embeddedChecks(size: LabSize): Promise<Verdict> {
     unconfined: undefined,
   }));
   const boots = booted.problem === undefined;
-  const detail = `${kernel.version}, ${kernel.warp ? 'clocks real and warp' : 'real clock only'}`;
+  const detail = `${kernel.version}, ${kernel.warp ? 'real time and warp clock' : 'real time only'}`;
   const check = { name: 'embedded kernel', ok: boots, optional: true };
   const room = [tries.guestMemory(size), tries.limits(size, 'embedded')];
   return {

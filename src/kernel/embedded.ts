@@ -30,11 +30,11 @@ export async function startEmbedded(options: SandboxOptions): Promise<Sandbox> {
   const kernel =
     options.build === undefined ? await findKernel(config) : findKernelByDigest(options.build);
   if (kernel === undefined)
-    throw new ChaosError('cannot-run-here', 'there is no embedded kernel on this machine', {
+    throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
       hint: buildHint(config),
     });
   if (options.clock === 'warp' && !kernel.warp)
-    throw new ChaosError('cannot-run-here', `${kernel.path} has the real clock only`, {
+    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, {
       hint: 'chaos kernel build',
     });
   const place = await takeCpu();
@@ -134,7 +134,7 @@ function started(child: ReturnType<typeof spawn>): Promise<number> {
     child.once('spawn', () => resolve(child.pid ?? 0));
     child.once('error', (cause) =>
       reject(
-        new ChaosError('cannot-run-here', 'setpriv (util-linux) does not start', {
+        new ChaosError('cannot-run-here', 'cannot start setpriv (from util-linux)', {
           hint: 'apt-get install util-linux',
           cause,
         }),

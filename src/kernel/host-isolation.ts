@@ -17,7 +17,7 @@ const NAMESPACES = [
 /** Ways to get namespaces, best first. Only with a range of sub-ids can daemons change to a user of their own. */
 const WAYS = [
   { who: 'root', arguments: [] },
-  { who: 'user with sub-ids', arguments: ['--user', '--map-root-user', '--map-auto'] },
+  { who: 'user with subordinate UIDs', arguments: ['--user', '--map-root-user', '--map-auto'] },
   { who: 'user', arguments: ['--user', '--map-root-user'] },
 ] as const;
 
@@ -90,7 +90,7 @@ function tryWays(): Isolation | undefined {
 
 function tryDockerWays(): Isolation | undefined {
   const usual = hostIsolation();
-  if (usual?.who === 'user with sub-ids') return usual;
+  if (usual?.who === 'user with subordinate UIDs') return usual;
   if (usual?.who !== 'root') return undefined;
   if (hasAllCapabilities()) return usual;
   const isolation: Isolation = {

@@ -23,7 +23,7 @@ const BESIDE = `${SET_UP}; exec "$@"`;
 /** Starts the engine in fresh namespaces on the host's kernel; they end when it ends, or when this process does. */
 export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
   if (options.clock !== 'real')
-    throw new ChaosError('cannot-run-here', 'the host kernel has the real clock only', {
+    throw new ChaosError('cannot-run-here', 'the host kernel only supports real time', {
       hint: '--kernel embedded --clock warp',
     });
   const { module, runDirectory, args } = options;
@@ -75,8 +75,8 @@ function enter(options: SandboxOptions): readonly string[] {
   if (containers === 'host') return [...BESIDE_DOCKER, 'sh', '-c', BESIDE, 'sh'];
   const isolation = containers === 'own' ? dockerIsolation() : hostIsolation();
   if (isolation === undefined)
-    throw new ChaosError('cannot-run-here', 'this machine gives no namespaces to this user', {
-      hint: 'run as root, or: chaos run --kernel embedded',
+    throw new ChaosError('cannot-run-here', 'this user is not permitted to create namespaces', {
+      hint: 'run as root, or use chaos run --kernel embedded',
     });
   const without = OF_MACHINE.map((name) => `-${name}`).join(',');
   const less = isRootOfMachine(options) ? ['setpriv', '--bounding-set', without, '--'] : [];

@@ -132,7 +132,7 @@ class PrivateApt {
     // An interrupted build may have left the file of an older version.
     const deb = readdirSync(this.directory).find((name) => name.startsWith(`${pkg}_${version}_`));
     if (deb === undefined)
-      throw new ChaosError('cannot-run-here', `apt-get download left no ${pkg}*.deb`);
+      throw new ChaosError('cannot-run-here', `apt-get download did not produce ${pkg}*.deb`);
     return join(this.directory, deb);
   }
 }

@@ -63,42 +63,42 @@ export function shortages(size: LabSize, kernel: KernelName, limits: Limits): re
   const all: readonly (Shortage & { readonly needed: number; readonly left: number })[] = [
     {
       ...{ needed: space, left: limits.addressSpaceMb },
-      what: `${mb(space)} of address space, and ulimit -v allows ${mb(limits.addressSpaceMb)}`,
+      what: `${mb(space)} of address space, but ulimit -v allows only ${mb(limits.addressSpaceMb)}`,
       fix: raised('-v', 'as', kB(space)),
     },
     {
       ...{ needed: isGuest ? guestMemoryMb : 0, left: limits.fileMb },
-      what: `a file of ${mb(guestMemoryMb)} for the guest's memory, and ulimit -f allows ${mb(limits.fileMb)}`,
+      what: `a ${mb(guestMemoryMb)} file for guest memory, but ulimit -f allows only ${mb(limits.fileMb)}`,
       fix: raised('-f', 'fsize', 'unlimited'),
     },
     {
       ...{ needed: files, left: limits.openFiles },
-      what: `${String(files)} open files, and ulimit -Hn allows ${String(limits.openFiles)}`,
+      what: `${String(files)} open files, but ulimit -Hn allows only ${String(limits.openFiles)}`,
       fix: raised('-n', 'nofile', files),
     },
     {
       ...{ needed: processes, left: limits.processes },
-      what: `${String(processes)} processes, and ulimit -u leaves this user ${String(limits.processes)}`,
+      what: `${String(processes)} processes, but ulimit -u allows only ${String(limits.processes)} more`,
       fix: raised('-u', 'nproc', 'unlimited'),
     },
     {
       ...{ needed: processes, left: limits.groupProcesses },
-      what: `${String(processes)} processes, and pids.max of the control group leaves ${String(limits.groupProcesses)}`,
-      fix: 'a higher pids.max (Docker: --pids-limit; systemd: TasksMax=)',
+      what: `${String(processes)} processes, but the cgroup's pids.max allows only ${String(limits.groupProcesses)} more`,
+      fix: 'increase pids.max (Docker: --pids-limit; systemd: TasksMax=)',
     },
     {
       ...{ needed: memoryMb, left: limits.groupMemoryMb },
-      what: `${mb(memoryMb)} of memory, and the control group's limit leaves ${mb(limits.groupMemoryMb)}`,
-      fix: 'a higher limit of memory (Docker: --memory; systemd: MemoryMax=)',
+      what: `${mb(memoryMb)} of memory, but the cgroup's limit allows only ${mb(limits.groupMemoryMb)} more`,
+      fix: 'increase the memory limit (Docker: --memory; systemd: MemoryMax=)',
     },
     {
       ...{ needed: memoryMb, left: limits.machineMemoryMb },
-      what: `${mb(memoryMb)} of memory, and the machine has ${mb(limits.machineMemoryMb)} left`,
-      fix: 'fewer runs at once (--jobs), a smaller lab, or a machine with more memory',
+      what: `${mb(memoryMb)} of memory, but only ${mb(limits.machineMemoryMb)} is available`,
+      fix: 'use fewer parallel runs (--jobs), a smaller lab, or a machine with more memory',
     },
     {
       ...{ needed: isGuest ? openFiles : 0, left: GUEST_FILES },
-      what: `${String(openFiles)} open files of the engine, and the embedded kernel allows ${String(GUEST_FILES)}`,
+      what: `${String(openFiles)} open files in the engine, but the embedded kernel allows only ${String(GUEST_FILES)}`,
       fix: '--kernel host',
     },
   ];
@@ -114,7 +114,7 @@ function mb(megabytes: number): string {
 /** What a shell has given away it gets back from root alone. */
 function raised(flag: string, resource: string, to: number | 'unlimited'): string {
   const bytes = resource === 'as' && to !== 'unlimited' ? to * 1024 : to;
-  return `ulimit ${flag} ${String(to)} (where that is refused: sudo prlimit --pid $$ --${resource}=${String(bytes)})`;
+  return `ulimit ${flag} ${String(to)} (if that is not permitted: sudo prlimit --pid $$ --${resource}=${String(bytes)})`;
 }
 
 /** Reads them anew: others work on this machine too. */

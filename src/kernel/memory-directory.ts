@@ -22,8 +22,8 @@ export function noPlaceFor(memoryMb: number): Shortage | undefined {
   if (directoryWith(memoryMb) !== undefined) return undefined;
   const places = candidates().map((at) => `${at} has ${String(Math.floor(freeMb(at)))} MB`);
   return {
-    what: `no place for ${String(memoryMb)} MB of guest memory (${places.join(', ')})`,
-    fix: `so much free space without noexec in one of them: mount -o remount,size=${String(memoryMb + 64)}M,exec /dev/shm`,
+    what: `no directory has room for ${String(memoryMb)} MB of guest memory (${places.join(', ')})`,
+    fix: `one of these directories needs that much free space and must not be mounted noexec, for example: mount -o remount,size=${String(memoryMb + 64)}M,exec /dev/shm`,
   };
 }
 

@@ -14,7 +14,7 @@ export const kernelFiles: string = dirname(fileURLToPath(import.meta.url));
 export function distDirectory(): string {
   const dist = join(packageRoot, 'dist');
   if (!existsSync(dist))
-    throw new ChaosError('cannot-run-here', `chaos is not built: there is no ${dist}`, {
+    throw new ChaosError('cannot-run-here', `chaos is not built: ${dist} does not exist`, {
       hint: 'npm run build',
     });
   return dist;

@@ -32,13 +32,17 @@ export function requireToolchain(): void {
   if (process.arch !== 'x64')
     throw new ChaosError(
       'cannot-run-here',
-      `the embedded kernel runs on x86-64 only, this is ${process.arch}`,
+      `the embedded kernel needs x86-64, not ${process.arch}`,
     );
   const missing = missingBuildPackages();
   if (missing.length > 0)
-    throw new ChaosError('cannot-run-here', `to build a kernel: ${missing.join(', ')} missing`, {
-      hint: `${process.getuid?.() === 0 ? '' : 'sudo '}apt-get install -y ${missing.join(' ')}`,
-    });
+    throw new ChaosError(
+      'cannot-run-here',
+      `cannot build the kernel: missing ${missing.join(', ')}`,
+      {
+        hint: `${process.getuid?.() === 0 ? '' : 'sudo '}apt-get install -y ${missing.join(' ')}`,
+      },
+    );
 }
 
 /**

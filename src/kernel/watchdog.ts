@@ -138,7 +138,7 @@ export class Answers {
       .sort((a, b) => b[1] - a[1])
       .map(([name, n]) => `${name} (${n} of ${SAMPLES})`);
     if (names.length === 0)
-      return { culprit: 'nobody answered: the kernel itself is stuck', busiest: [] };
+      return { culprit: 'the guest did not respond, so the kernel itself is stuck', busiest: [] };
     const stack = this.#stack.slice(0, STACK_LINES).join(' < ');
     return {
       culprit: `${names.join(', ')}; ${this.#where}; stack: ${stack}`,

@@ -76,7 +76,7 @@ async function addAll(archive: Pack, members: Iterable<Member>): Promise<void> {
         file.on('error', reject).pipe(entry, { end: false });
         file.on('end', () => {
           if (file.bytesRead === size) entry.end();
-          else reject(new ChaosError('cannot-run-here', `${path} has changed while it was read`));
+          else reject(new ChaosError('cannot-run-here', `${path} changed while it was being read`));
         });
       });
     }
@@ -118,7 +118,7 @@ export async function receiveArchive(
       name.split('/').every((part) => !['', '.', '..'].includes(part)) &&
       (dirname(name) === '.' || directories.has(dirname(name)));
     if (!isInside || !isExpected(name, type === 'symlink'))
-      throw new Error(`${name} does not belong in it`);
+      throw new Error(`unexpected entry ${name}`);
     const path = join(directory, name);
     const mode = (head.mode ?? 0) & modeMask;
     if (type === 'directory') {
@@ -147,7 +147,9 @@ export async function receiveArchive(
     if (cause instanceof ChaosError) throw cause;
     throw (
       failure ??
-      new ChaosError('cannot-run-here', `what was sent is damaged: ${messageOf(cause)}`, { cause })
+      new ChaosError('cannot-run-here', `the transferred files are damaged: ${messageOf(cause)}`, {
+        cause,
+      })
     );
   }
   // the innermost first: nobody may write into some of them

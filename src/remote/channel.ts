@@ -58,7 +58,7 @@ export class Channel<Sent, Heard> implements AsyncIterable<Heard>, Disposable {
   /** The next message, which has to come. */
   async next(): Promise<Heard> {
     for await (const message of this) return message;
-    throw new ChaosError('interrupted', 'the other side has ended the conversation');
+    throw new ChaosError('interrupted', 'the remote side closed the channel');
   }
 
   close(error?: unknown): void {

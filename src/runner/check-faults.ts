@@ -51,7 +51,7 @@ export function checkFaultServices(plan: Plan): void {
     }),
   );
   if (problems.length === 0) return;
-  const n = problems.length === 1 ? 'a problem' : `${String(problems.length)} problems`;
+  const n = problems.length === 1 ? '1 problem' : `${String(problems.length)} problems`;
   throw new ChaosError('invalid', `${n} in ${plan.file}`, { problems });
 }
 

@@ -66,13 +66,13 @@ export async function replayDifferences(then: string, now: string): Promise<read
   const stored = readRunFile(then);
   const change = await storedRunChange(then, stored);
   const parts = [
-    ...(change === undefined ? [] : [`the stored run is not as it was written: ${change}`]),
+    ...(change === undefined ? [] : [`the stored run was modified: ${change}`]),
     ...buildDifferences(stored, readRunFile(now)),
   ];
   return [
-    `another run: line ${String(difference.line)} of events.ndjson differs`,
-    `  then  ${difference.then ?? '(the log ends)'}`,
-    `  now   ${difference.now ?? '(the log ends)'}`,
+    `not identical: line ${String(difference.line)} of events.ndjson differs`,
+    `  stored  ${difference.then ?? '(end of log)'}`,
+    `  replay  ${difference.now ?? '(end of log)'}`,
     ...parts.map((part) => `  ${part}`),
     ...(parts.length === 0
       ? ['  the inputs and the build are the same, so this is a bug in chaos']
@@ -95,5 +95,5 @@ export function buildDifferences(then: Built, now: Built): readonly string[] {
     .map((name) => [name, then.versions[name], now.versions[name]] as const);
   return [...parts, ...packages]
     .filter(([, was, is]) => was !== is)
-    .map(([name, was, is]) => `${name}: ${was ?? 'none'}, now ${is ?? 'none'}`);
+    .map(([name, was, is]) => `${name}: was ${was ?? 'none'}, now ${is ?? 'none'}`);
 }

@@ -36,8 +36,8 @@ export function driverFor(
   const isAttach = driver === 'attach';
   if (attached === undefined) {
     if (!isAttach) return driver;
-    throw new ChaosError('usage', '--driver attach is for a lab that runs already', {
-      hint: 'in the scenario: lab: {attach: NAME}',
+    throw new ChaosError('usage', '--driver attach needs an existing lab', {
+      hint: 'name it in the scenario: lab: {attach: NAME}',
     });
   }
   const wrong = [
@@ -49,6 +49,6 @@ export function driverFor(
   if (wrong.length === 0) return 'attach';
   throw new ChaosError(
     'usage',
-    `${wrong.join(' ')}: lab '${attached.lab}' runs already, on the kernel and the clock of this machine`,
+    `cannot use ${wrong.join(' ')}: lab '${attached.lab}' is already running, on the host kernel in real time`,
   );
 }

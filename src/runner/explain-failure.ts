@@ -34,7 +34,7 @@ export async function explainFailure(
     return sample;
   };
   const again = await runs.asItWas();
-  const repeat = { ...take('as it was', again), sameBytes: again.report.digest === failure.digest };
+  const repeat = { ...take('unchanged', again), sameBytes: again.report.digest === failure.digest };
   const finding: Finding =
     repeat.outcome === 'fails'
       ? await findCauses(pinned.steps, tries, async (without, draw) =>
@@ -49,8 +49,8 @@ export async function explainFailure(
 function otherRunText({ again: { repeats } }: Failure, { directory }: FinishedRun): string {
   const build = buildDifferences(repeats, readRunFile(directory));
   const reasons = [
-    ...(repeats.clock === 'real' ? ['real time never gives the same run twice'] : []),
-    ...(build.length > 0 ? [`the build is another (${build.join('; ')})`] : []),
+    ...(repeats.clock === 'real' ? ['runs in real time are never identical'] : []),
+    ...(build.length > 0 ? [`the build has changed (${build.join('; ')})`] : []),
   ];
-  return `This is said of the runs made now, not of the stored one: ${reasons.join(', and ') || 'its events did not repeat'}.`;
+  return `This result applies to the new runs, not to the stored run: ${reasons.join(', and ') || 'its events were not reproduced'}.`;
 }

@@ -23,7 +23,7 @@ export function judge(runDirectory: string, options: JudgeOptions = {}): JudgedR
   const events = eventsFileOf(runDirectory);
   const host = join(runDirectory, 'host.ndjson');
   if (events === undefined && !exists(host)) {
-    throw new ChaosError('not-found', `${runDirectory} holds a run that never started`);
+    throw new ChaosError('not-found', `the run in ${runDirectory} never started`);
   }
   const { records, ...log }: EventsFile = events === undefined ? NO_EVENTS : readEventsFile(events);
   return judgeLogs({

@@ -55,7 +55,7 @@ export function keepNights(
     const { directory, scenario, seed } = run;
     const why =
       lastFailures.get(scenario) === run
-        ? `the last failure of ${scenario}`
+        ? `it is the last failure of ${scenario}`
         : (whyUntouched(resolve(top, directory), acting) ??
           (unresolved.has(run)
             ? `the latest run of ${scenario} with seed ${String(seed)} did not pass`
@@ -82,9 +82,9 @@ export function keepNights(
 }
 
 function whyUntouched(path: string, acting: ReadonlySet<string>): string | undefined {
-  if (lstatSync(path).uid !== process.geteuid?.()) return 'it is of another user';
-  if (acting.has(path)) return 'it is not undone yet: chaos cleanup';
-  return isWrittenTo(path) ? 'somebody writes to it' : undefined;
+  if (lstatSync(path).uid !== process.geteuid?.()) return 'it belongs to another user';
+  if (acting.has(path)) return 'its changes have not been undone yet (run chaos cleanup)';
+  return isWrittenTo(path) ? 'another process is writing to it' : undefined;
 }
 
 /** Of a loop whose runs are all gone the tables go as well, and then its directory. */

@@ -28,8 +28,8 @@ export function datedParts(
   if (plan.date !== undefined && plan.date !== NOW) {
     throw new ChaosError(
       'cannot-run-here',
-      `Cannot start the lab at ${plan.date}: this run uses the real clock (${why}).`,
-      { hint: `Use --clock warp, or write "date: ${NOW}" in the scenario.` },
+      `cannot start the lab at ${plan.date}: this run uses real time (${why})`,
+      { hint: `use --clock warp, or write "date: ${NOW}" in the scenario` },
     );
   }
   return { plan: withNotices(plan, certificateNotices(plan, isoSeconds(nowMs))) };

@@ -24,7 +24,7 @@ export async function choosePlace(
   const needs = kernelNeedsOf(plan, { driver, noFaults });
   if (driver === 'attach') {
     const here = await chooseKernel({ netem: needs.netem }, { kernel: 'host', clock: 'real' });
-    return { ...here, why: 'the lab runs on it already', driver, docker: null };
+    return { ...here, why: 'the existing lab runs on this kernel', driver, docker: null };
   }
   if (driver !== 'containerlab') {
     return { ...(await chooseKernel(needs, asked)), driver, docker: null };
@@ -34,5 +34,5 @@ export async function choosePlace(
   // the kernel that containers run on follows from where their Docker is
   const kernel = docker.place === 'guest' ? 'embedded' : 'host';
   const chosen = await chooseKernel(needs, { kernel, clock: 'real' });
-  return { ...chosen, why: 'the kernel of its Docker', driver, docker };
+  return { ...chosen, why: 'Docker runs on this kernel', driver, docker };
 }

@@ -116,7 +116,7 @@ function readRun(top: string, below: string, known: RunLine | undefined): RunLin
   const report = join(directory, 'report.json');
   const stamp = stampOf(report) ?? stampOf(join(directory, 'run.json')) ?? '';
   if (known?.stamp === stamp && stamp !== '') return known;
-  let why = 'it was killed before its end, or its reports could not be written';
+  let why = 'the run was killed, or its reports could not be written';
   if (exists(report)) {
     try {
       return { run: readReport(report, below), stamp };
@@ -133,7 +133,7 @@ function unjudged(
   { stamp, why }: { readonly stamp: string; readonly why: string },
 ): RunLine | undefined {
   const isGoingOn = isWrittenTo(directory);
-  const reason = isGoingOn ? 'it was still going on when this was written' : why;
+  const reason = isGoingOn ? 'the run was still in progress when this page was written' : why;
   try {
     const run = unjudgedEntry(readRunFile(directory), below, reason);
     return { run, stamp: isGoingOn ? '' : stamp };
@@ -147,7 +147,7 @@ function readReport(path: string, below: string): RunEntry {
   const report = JSON.parse(readTextFile(path, { maxBytes: MAX_REPORT_BYTES })) as Report;
   const schema: unknown = report.schema;
   if (schema !== REPORT_SCHEMA) {
-    throw new Error(`it is of another version (schema ${String(schema)})`);
+    throw new Error(`it was written by another version of chaos (schema ${String(schema)})`);
   }
   // run from the sources there is no page
   const page = exists(join(dirname(path), 'report.html')) ? 'report.html' : 'report.json';

@@ -23,9 +23,9 @@ export async function replayForFrames(
   if (readRunFile(directory).clock === 'real') {
     throw new ChaosError(
       'usage',
-      `${directory} has kept no frames, and real time does not repeat`,
+      `${directory} has no packet capture, and a run in real time cannot be replayed`,
       {
-        hint: 'chaos run --frames keeps them',
+        hint: 'run the scenario again with chaos run --frames',
       },
     );
   }
@@ -42,7 +42,10 @@ export async function replayForFrames(
     else if (result.endReason === 'lab-failed' || result.host.outcome === 'spoiled') {
       // a full disk, say: that says nothing of whether the run repeats
       caller.interrupts.signal.throwIfAborted();
-      throw new ChaosError('cannot-run-here', `${directory} was not made again: ${result.reason}`);
+      throw new ChaosError(
+        'cannot-run-here',
+        `the replay of ${directory} failed: ${result.reason}`,
+      );
     }
     return differences;
   } finally {

@@ -118,8 +118,8 @@ export function newDirectoryUnder(parent: string, name: string): string {
 
 function notOurs(parent: string, cause: unknown): ChaosError {
   const owner = ownerName(statSync(parent).uid);
-  return new ChaosError('cannot-run-here', `${parent} is for runs of ${owner} alone`, {
-    hint: 'another directory: --out DIR',
+  return new ChaosError('cannot-run-here', `only ${owner} can write runs to ${parent}`, {
+    hint: 'choose another directory with --out DIR',
     cause,
   });
 }
@@ -161,8 +161,8 @@ export function takeRunDirectory(
     .list()
     .some(({ run }) => run.runDirectory === resolve(path));
   if (isActing) {
-    throw new ChaosError('usage', `${path} holds a run that is not undone yet`, {
-      hint: 'chaos cleanup, or another --out',
+    throw new ChaosError('usage', `${path} contains a run whose changes have not been undone yet`, {
+      hint: 'chaos cleanup, or choose another directory with --out',
     });
   }
   makeRunDirectory(path);
@@ -185,7 +185,7 @@ export function lockRunDirectory(path: string): Disposable {
   if (tryLock(fd) === 'taken') {
     closeSync(fd);
     throw new ChaosError('usage', `another run is writing to ${path}`, {
-      hint: 'wait for it, or name another directory: --out',
+      hint: 'wait for it to finish, or choose another directory with --out',
     });
   }
   // a file system without locks: as if there were nobody else
@@ -211,8 +211,8 @@ export function prepareRunDirectory(path: string): string {
   makeRunDirectory(path);
   const existing = readdirSync(absolute);
   if (existing.length > 0 && !existing.includes('run.json')) {
-    throw new ChaosError('usage', `${path} is not empty and holds no run`, {
-      hint: 'name a directory that does not exist yet',
+    throw new ChaosError('usage', `${path} is not empty and is not a run directory`, {
+      hint: 'choose a new or empty directory',
     });
   }
   for (const name of OWN_FILES) removeTree(join(absolute, name));
@@ -263,11 +263,11 @@ export function readRunFile(runDirectory: string): RunFile {
   if (run.schema !== 'chaos.run/1') {
     throw new ChaosError(
       'not-found',
-      `${path} is no run of this version (schema ${String(run.schema)})`,
+      `${path} is not a run file that this version of chaos can read (schema ${String(run.schema)})`,
     );
   }
   if (run.plan === undefined) {
-    throw new ChaosError('not-found', `${path} holds no plan: was it changed by hand?`);
+    throw new ChaosError('not-found', `${path} contains no plan; it may have been edited`);
   }
   return run as RunFile;
 }
@@ -275,12 +275,12 @@ export function readRunFile(runDirectory: string): RunFile {
 function missingRun(path: string): ChaosError {
   if (isFile(path)) {
     return new ChaosError('not-found', `${path} is a file, not a run directory`, {
-      hint: 'if it is a zip or tar file of a run, unpack it and name the directory',
+      hint: 'if it is a zip or tar file of a run, unpack it and give the directory',
     });
   }
-  const problem = exists(path) ? 'holds no run (there is no run.json)' : 'does not exist';
+  const problem = exists(path) ? 'is not a run directory (it has no run.json)' : 'does not exist';
   return new ChaosError('not-found', `${path} ${problem}`, {
-    hint: 'name a run directory, e.g. one under reports/',
+    hint: 'give a run directory, such as one in reports/',
   });
 }
 
@@ -288,13 +288,17 @@ function missingRun(path: string): ChaosError {
 function rejectArchive(path: string): void {
   if (ifThere(undefined, () => archiveEncoding(path)) === undefined) return;
   const tar = commandText(['tar', '-xf', path]);
-  throw new ChaosError('usage', `${path} is an exported run. This command needs a run directory.`, {
-    hint: [
-      `To replay it: ${commandText(['chaos', 'replay', path, '--trust'])}`,
-      `To read it (check, report): ${tar} ${ARCHIVE_ROOT}/run`,
-      `To run its own code (why, pcap, debug): ${tar}, then ${ARCHIVE_ROOT}/program/dist/cli/main.js COMMAND ${ARCHIVE_ROOT}/run`,
-    ].join('\n        '),
-  });
+  throw new ChaosError(
+    'usage',
+    `${path} is an exported run, but this command needs a run directory`,
+    {
+      hint: [
+        `to replay it: ${commandText(['chaos', 'replay', path, '--trust'])}`,
+        `to read it (check, report): ${tar} ${ARCHIVE_ROOT}/run`,
+        `to run its own code (why, pcap, debug): ${tar}, then ${ARCHIVE_ROOT}/program/dist/cli/main.js COMMAND ${ARCHIVE_ROOT}/run`,
+      ].join('\n        '),
+    },
+  );
 }
 
 /** @throws ChaosError 'not-found' that says whose run it is */
@@ -304,8 +308,8 @@ function refuseOthers(runDirectory: string, path: string): void {
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'EACCES') return;
     const { uid } = ifThere(undefined, () => statSync(path)) ?? statSync(runDirectory);
-    throw new ChaosError('not-found', `${path} is for ${ownerName(uid)} alone`, {
-      hint: `sudo chaos ..., or read ${join(runDirectory, 'report.html')}`,
+    throw new ChaosError('not-found', `only ${ownerName(uid)} can read ${path}`, {
+      hint: `use sudo chaos ..., or open ${join(runDirectory, 'report.html')}`,
       cause,
     });
   }
@@ -316,7 +320,7 @@ function parseJson(path: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw new ChaosError('not-found', `${path} is not JSON: was it cut off?`, { cause });
+    throw new ChaosError('not-found', `${path} is not valid JSON; it may be truncated`, { cause });
   }
 }
 

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { ChaosError, inFull, messageOf } from '../errors.ts';
+import { kernelChoiceText } from '../kernel/choice-text.ts';
 import { nearName } from '../scenario/near-name.ts';
 import { resolveParams } from '../scenario/params.ts';
 import { readScenario, type Scenario } from '../scenario/read-scenario.ts';
@@ -13,26 +14,30 @@ import { DEFAULT_SEED, readScenarioFile } from './read/read-plan.ts';
 import { scenarioRun, type ScenarioRun } from './scenario-run.ts';
 import { Turns } from './turns.ts';
 
-/** What is left out is as with `chaos run`. */
+/** Options for {@link run}. The defaults are the same as for `chaos run`. */
 export interface RunOptions {
-  /** Which of all runs that the scenario can have; default 1. */
+  /** The random seed. Default: 1. */
   readonly seed?: number | undefined;
-  /** Parameters of the scenario: `{ loss: '10%' }`. What its `sweep` says is passed over. */
+  /** Scenario parameters, such as `{ loss: '10%' }`. The scenario's `sweep` is ignored. */
   readonly set?: Readonly<Record<string, string | number | boolean>> | undefined;
-  /** The same run without its faults: a control. */
+  /** Runs the scenario without injecting its faults, as a control run. */
   readonly noFaults?: boolean | undefined;
-  /** The run directory; default: a new one under `reports/`. */
+  /** The run directory. Default: a new directory in `reports/`. */
   readonly out?: string | undefined;
-  /** `embedded` has lab time, and refuses where it cannot be had; `auto` then takes the machine's kernel, in real time. */
+  /**
+   * The kernel that runs the lab. If the embedded kernel is not available, `embedded` throws an error, and `auto` (the
+   * default) falls back to the host kernel in real time.
+   */
   readonly kernel?: 'embedded' | 'host' | 'auto' | undefined;
+  /** `warp` skips idle time and needs the embedded kernel. `real` runs in real time. Default: `auto`. */
   readonly clock?: 'warp' | 'real' | 'auto' | undefined;
-  /** What makes the lab real: `netns`, or `containerlab`. */
+  /** The lab driver: `netns` (the default) or `containerlab`. */
   readonly driver?: string | undefined;
-  /** Of `containerlab`: a Docker of the run's own, or the machine's. */
+  /** For the `containerlab` driver: a private Docker daemon for this run (`own`), or the host's daemon (`host`). */
   readonly docker?: 'own' | 'host' | 'auto' | undefined;
-  /** Ends the run: faults are healed, the lab is taken down, and what there is by then is judged. */
+  /** Aborts the run. chaos clears the faults, stops the lab, and evaluates the events recorded so far. */
   readonly signal?: AbortSignal | undefined;
-  /** Told what takes its time before the run (images that are made) and where it runs; default: nothing is printed. */
+  /** Receives progress messages, such as image builds and the selected kernel. By default, nothing is printed. */
   readonly log?: ((line: string) => void) | undefined;
 }
 
@@ -55,17 +60,18 @@ const optionsSchema = z.strictObject({
 const turns = new Turns();
 
 /**
- * Run a scenario, as `chaos run` does, from a test or any other program. Nothing is printed, no handler of a signal is
- * installed, and the process goes on. A verdict is a result, whatever it is: compare it with 'pass'.
+ * Runs a scenario like `chaos run`, from a test or any other program. It prints nothing, installs no signal handlers and
+ * does not exit the process. A failed or inconclusive run does not throw, so compare `verdict.outcome` with 'pass'.
  *
  * ```ts
  * const result = await run('scenarios/flaky-wan.yml', { set: { loss: '10%' } });
  * assert.equal(result.verdict.outcome, 'pass', result.summary);
  * assert(result.measure('dual-master[bursts]') < 5);
  * ```
- * @param scenario a path (from the working directory) or a `file:` URL, a name that `chaos list scenarios` prints, or the YAML
- *   itself: a text of several lines
- * @throws ChaosError where there is no run: the scenario is wrong, this machine cannot run it, or `signal` came before its start
+ * @param scenario a path (relative to the working directory), a `file:` URL, a name from `chaos list scenarios`, or the YAML
+ *   text itself (any string that contains a newline)
+ * @throws ChaosError if the run cannot start: the scenario is invalid, this machine cannot run it, or `signal` aborts before
+ *   the start
  */
 export async function run(scenario: string | URL, options: RunOptions = {}): Promise<ScenarioRun> {
   try {
@@ -75,7 +81,7 @@ export async function run(scenario: string | URL, options: RunOptions = {}): Pro
     if (!(error instanceof ChaosError)) throw error;
     if (error.code !== 'interrupted') throw inFull(error);
     const why = messageOf(options.signal?.reason);
-    throw new ChaosError('interrupted', `ended before the run began: ${why}`);
+    throw new ChaosError('interrupted', `aborted before the run started: ${why}`);
   }
 }
 
@@ -83,8 +89,8 @@ function read(given: string | URL, say: RunOptions['log']): Scenario {
   if (typeof given !== 'string') return readScenarioFile(fileURLToPath(given));
   if (given.includes('\n')) return readScenario(given, '-');
   if (given !== '-') return readScenarioFile(scenarioFile(given, { say }));
-  throw new ChaosError('usage', 'standard input is for the program itself to read', {
-    hint: 'run(TEXT): several lines are taken for the scenario itself',
+  throw new ChaosError('usage', 'run() does not read scenarios from standard input', {
+    hint: 'pass the YAML text instead: run(TEXT) treats a string with newlines as the scenario',
   });
 }
 
@@ -94,13 +100,16 @@ function readOptions(options: RunOptions): z.output<typeof optionsSchema> {
   const [issue] = error.issues;
   if (issue?.code !== 'unrecognized_keys') {
     const name = issue?.path.join('.') ?? '';
-    throw new ChaosError('usage', `option ${name} of run: ${issue?.message ?? 'not understood'}`);
+    throw new ChaosError(
+      'usage',
+      `invalid option ${name} for run(): ${issue?.message ?? 'invalid value'}`,
+    );
   }
   const [key = ''] = issue.keys;
   const names = Object.keys(optionsSchema.shape);
   const near = nearName(key, names);
-  throw new ChaosError('usage', `run has no option '${key}'`, {
-    hint: near === undefined ? `it has ${names.join(', ')}` : `did you mean ${near}?`,
+  throw new ChaosError('usage', `run() has no option '${key}'`, {
+    hint: near === undefined ? `available options: ${names.join(', ')}` : `did you mean ${near}?`,
   });
 }
 
@@ -128,7 +137,7 @@ async function runOnce(
     const runner = await import('./run.ts');
     const asked = askedRun(cell, place, { noFaults, pauseAt: null });
     const finished = await runner.run(asked, caller, out, (prepared) => {
-      log(`${prepared.kernel} kernel, ${prepared.clock} clock: ${prepared.why}`);
+      log(kernelChoiceText(prepared));
       return Promise.resolve({ ...silent, say: log });
     });
     if (finished.unwritten instanceof Error) throw finished.unwritten;

@@ -5,24 +5,25 @@ import { nearName } from '../scenario/near-name.ts';
 import { reportPathOf, shortPath } from './run-directory.ts';
 import type { FinishedRun } from './run.ts';
 
-/** What has come of a run: `verdict`, `checks` and `measures` are those of its report.json. */
+/** The result of {@link run}. `verdict`, `checks` and `measures` are the same as in the run's report.json. */
 export interface ScenarioRun extends Pick<Report, 'verdict' | 'checks' | 'measures'> {
-  /** For the message of an assertion: the verdict, each check that did not hold with what was expected and observed, and paths. */
+  /** A text for assertion messages: the result, each failed check with its expected and observed values, and the report path. */
   readonly summary: string;
   /**
-   * A check by its name.
-   * @throws ChaosError where there is none of this name, and in a run that proves nothing (inconclusive, not clean)
+   * Returns the check with this name.
+   * @throws ChaosError if there is no such check, or if the run is inconclusive or its cleanup failed
    */
   readonly check: (name: string) => ReportCheck;
   /**
-   * The figure of a measure by its name, in the unit that reports show: `time` and `longest` in seconds, ratios in percent. Of a
-   * measure that is taken during each step, that of one: `outage[hole]`.
-   * @throws ChaosError where there is none of this name, where it is not known or no number, and in a run that proves nothing
+   * Returns the value of a measure in the unit that reports use: seconds for `time` and `longest`, percent for ratios. For a
+   * measure that is taken during each step, add the step: `outage[hole]`.
+   * @throws ChaosError if there is no such measure, if its value is unknown or not a number, or if the run is inconclusive
+   *   or its cleanup failed
    */
   readonly measure: (name: string) => number;
-  /** The run directory, absolute: its logs are there, and its reports for programs. */
+  /** The absolute path of the run directory, which contains the logs and the machine-readable reports. */
   readonly directory: string;
-  /** The report for people, absolute. */
+  /** The absolute path of the HTML report. */
   readonly reportPath: string;
 }
 
@@ -42,7 +43,7 @@ export function scenarioRun(
     const found = all.find((one) => one.name === name);
     if (found === undefined) throw unknownName(what, name, all);
     if (verdict.outcome === 'pass' || verdict.outcome === 'fail') return found;
-    throw new ChaosError('not-found', `nothing can be said of the ${what} '${name}'\n${summary}`);
+    throw new ChaosError('not-found', `the ${what} '${name}' has no reliable result\n${summary}`);
   };
   return {
     ...{ verdict, checks, measures, summary, directory, reportPath },
@@ -66,18 +67,25 @@ function unknownName(
     near !== undefined
       ? `did you mean '${near}'?`
       : names.length === 0
-        ? 'it has none'
-        : `it has ${names.map((one) => `'${one}'`).join(', ')}`;
+        ? `it has no ${what}s`
+        : `available ${what}s: ${names.map((one) => `'${one}'`).join(', ')}`;
   return new ChaosError('not-found', `the scenario has no ${what} '${name}': ${hint}`, { hint });
 }
 
 /** What is not known is no figure: compared with a limit, null is below it. */
 function figureOf({ name, value, notes }: ReportMeasure, inDoubt: boolean): number {
   if (value === null || inDoubt) {
-    throw new ChaosError('not-found', `the measure '${name}' is not known: ${notes.join('; ')}`);
+    throw new ChaosError(
+      'not-found',
+      `the value of the measure '${name}' is unknown: ${notes.join('; ')}`,
+    );
   }
   if (typeof value === 'number') return value;
-  throw new ChaosError('usage', `the measure '${name}' is no number but ${String(value)}`, {
-    hint: '`measures` of the result has it',
-  });
+  throw new ChaosError(
+    'usage',
+    `the measure '${name}' is not a number: its value is ${String(value)}`,
+    {
+      hint: 'read it from `measures` in the result',
+    },
+  );
 }

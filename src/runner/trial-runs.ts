@@ -31,15 +31,19 @@ export class TrialRuns implements Disposable {
     this.directory = directory;
     makeDirectory(directory);
     if (isWrittenTo(directory)) {
-      throw new ChaosError('usage', `another chaos why is at work in ${failure.directory}`, {
-        hint: 'wait for it',
+      throw new ChaosError('usage', `another chaos why is running in ${failure.directory}`, {
+        hint: 'wait for it to finish',
       });
     }
     const acting = actingRuns(caller.environment).list();
     if (acting.some(({ run }) => dirname(run.runDirectory) === resolve(directory))) {
-      throw new ChaosError('usage', `${directory} holds a run that is not undone yet`, {
-        hint: 'chaos cleanup',
-      });
+      throw new ChaosError(
+        'usage',
+        `${directory} contains a run whose changes have not been undone yet`,
+        {
+          hint: 'chaos cleanup',
+        },
+      );
     }
     this.#lock = lockRunDirectory(directory);
     for (const name of readdirSync(directory).filter((each) => /^\d+$/u.test(each))) {

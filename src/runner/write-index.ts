@@ -93,8 +93,8 @@ function isWritten(line: RunLine, before: RunLine | undefined): boolean {
 function refuseOthers(path: string): void {
   const start = ifThere(undefined, () => startOf(path));
   if (start === undefined || start === '' || start.includes('content="chaos"')) return;
-  throw new ChaosError('usage', `${path} is not of chaos, and stays as it is`, {
-    hint: 'another --out has a page of its runs',
+  throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`, {
+    hint: 'to get a dashboard, choose another directory with --out',
   });
 }
 

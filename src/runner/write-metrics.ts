@@ -14,7 +14,7 @@ const OURS = ['# TYPE chaos_', '# EOF'];
 export function writeMetrics(directory: string, history: LiveHistory): void {
   const path = join(directory, METRICS_FILE);
   if (exists(path) && !OURS.some((start) => readTextFile(path).startsWith(start))) {
-    throw new ChaosError('usage', `${path} is not of chaos, and stays as it is`);
+    throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`);
   }
   replaceFile(path, openMetrics(history));
 }

@@ -71,7 +71,7 @@ export function writePcapng(kept: KeptRun, asked: PcapAsked, path: string): Pcap
 
   const file = new PieceWriter(path);
   try {
-    const comment = `${run.id}: times are seconds since ready, as in its report`;
+    const comment = `${run.id}: timestamps are seconds since ready, as in the report`;
     file.add(sectionBlock({ program: `chaos ${run.build.chaos}`, comment }));
     const shown = topology.links.filter(({ id }) => isAsked(asked, id));
     for (const { id, a, b } of shown) {
@@ -119,7 +119,7 @@ function originOf(directory: string, events: readonly RunEvent[]): number {
   const started = events.find(({ type }) => type === 'run-started');
   const startedNs = readStartedNs(directory);
   if (started === undefined || startedNs === undefined) {
-    throw new ChaosError('not-found', `${directory} does not say when it started`);
+    throw new ChaosError('not-found', `${directory} does not record its start time`);
   }
   return startedNs - started.t;
 }

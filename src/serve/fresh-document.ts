@@ -35,7 +35,7 @@ export class FreshDocument {
     const endMs = performance.now();
     this.#nextMs = endMs + Math.max(LEAST_PAUSE_MS, PAUSE_PER_WORK * (endMs - startMs));
     this.#shown = made ?? this.#shown;
-    if (this.#shown === undefined) throw new Error('nothing was made');
+    if (this.#shown === undefined) throw new Error('no page was rendered');
     return this.#shown;
   }
 }

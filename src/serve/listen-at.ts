@@ -23,7 +23,10 @@ export function listenAt(listen: string | undefined, port: string | undefined): 
   if (listen === undefined) return { hosts: LOOPBACK, port: portOf(port, '--port'), isOpen: false };
   const { host, portText } = splitAddress(listen);
   if (portText !== undefined && port !== undefined) {
-    throw new ChaosError('usage', `--listen ${listen} and --port both name a port`);
+    throw new ChaosError(
+      'usage',
+      `--listen ${listen} already has a port, so --port cannot be used`,
+    );
   }
   const chosen = portOf(portText ?? port, portText === undefined ? '--port' : '--listen');
   const hosts = host === 'localhost' ? LOOPBACK : [host];
@@ -37,10 +40,10 @@ function splitAddress(listen: string): { readonly host: string; readonly portTex
   const host = inBrackets ?? name;
   const isPort = name !== undefined && /^\d+$/u.test(name);
   if (host === undefined || isPort || (inBrackets !== undefined && isIP(inBrackets) !== 6)) {
-    throw new ChaosError('usage', `--listen: ${JSON.stringify(listen)} is no address`, {
+    throw new ChaosError('usage', `--listen: ${JSON.stringify(listen)} is not a valid address`, {
       hint: isPort
-        ? `a port alone: --port ${listen}`
-        : 'ADDRESS[:PORT], e.g. 0.0.0.0:8642 or [::]:8642',
+        ? `to set only the port, use --port ${listen}`
+        : 'use ADDRESS[:PORT], such as 0.0.0.0:8642 or [::]:8642',
     });
   }
   return { host, ...(portText !== undefined && { portText }) };
@@ -50,8 +53,8 @@ function portOf(text: string | undefined, option: string): number {
   if (text === undefined) return DEFAULT_PORT;
   const port = /^\d{1,5}$/u.test(text) ? Number(text) : Infinity;
   if (port <= 65_535) return port;
-  throw new ChaosError('usage', `${option}: ${JSON.stringify(text)} is no port`, {
-    hint: '1 to 65535; 0 is any that is free',
+  throw new ChaosError('usage', `${option}: ${JSON.stringify(text)} is not a valid port`, {
+    hint: 'use 1 to 65535, or 0 for any free port',
   });
 }
 

@@ -28,7 +28,7 @@ import { soFar } from './so-far.ts';
 /** Logs of runs that nobody has looked at for so long are forgotten. */
 const FORGET_AFTER_MS = 60_000;
 
-const NO_RUNS = 'There are no runs here yet: chaos run SCENARIO writes them to reports';
+const NO_RUNS = 'No runs yet. Start one with chaos run SCENARIO, which writes to reports/.';
 
 /** Makes pages of a directory of runs. */
 export class PageMaker {
@@ -88,7 +88,7 @@ export class PageMaker {
     });
     const said = source.context.times.ready
       ? `Running: ${msText(report.run.durationMs)} of lab time so far`
-      : 'Running: the lab is being raised';
+      : 'Running: starting the lab';
     return document(html, { version: next, isGoingOn: true, said });
   }
 
@@ -126,13 +126,13 @@ function earlierIndex(top: string): Document | undefined {
     new TextDecoder().decode(embeddedData(new TextEncoder().encode(text))),
   );
   const html = htmlPage({ title: 'chaos', data, plain: '' }, assetsOf('history'));
-  return document(html, { version: 'earlier', isGoingOn: true, said: 'Reading what is new ...' });
+  return document(html, { version: 'earlier', isGoingOn: true, said: 'Loading new runs ...' });
 }
 
 /** Of a run without a report this server makes one. */
 function withPage(run: RunEntry, isRunning: boolean): RunEntry {
   if (run.outcome !== 'unfinished') return run;
-  const reason = isRunning ? 'it is still going on' : run.reason;
+  const reason = isRunning ? 'the run is still in progress' : run.reason;
   return { ...run, reason, report: REPORT_FILES.page };
 }
 

@@ -47,7 +47,7 @@ export class Reader implements AsyncDisposable {
     };
     worker.on('error', end);
     worker.on('exit', () => {
-      end(new ChaosError('interrupted', 'the reader of runs has ended'));
+      end(new ChaosError('interrupted', 'the worker that reads runs has exited'));
     });
     return worker;
   }

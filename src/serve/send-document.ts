@@ -20,8 +20,8 @@ export function sendDocument(
     // its page asks again
     send(request, response, { status: 503, type: JSON_TYPE, body: 'null' });
   } else if (document === undefined) {
-    const hint = 'This page shows them as soon as they are read.';
-    const notice = { status: 200, text: 'Reading the runs ...', hint, isSoonOver: true };
+    const hint = 'This page refreshes automatically.';
+    const notice = { status: 200, text: 'Loading runs ...', hint, isSoonOver: true };
     sendNotice(request, response, notice);
   } else if (query === 'live') {
     send(request, response, { type: JSON_TYPE, body: JSON.stringify(stateOf(document)) });

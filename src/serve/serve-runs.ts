@@ -81,7 +81,7 @@ async function answer(
   try {
     if (method !== 'GET' && method !== 'HEAD') {
       response.setHeader('Allow', 'GET, HEAD');
-      refuse(405, 'Runs are only shown here');
+      refuse(405, 'Method not allowed', 'This server is read-only.');
       return;
     }
     const target = targetOf(url);
@@ -94,17 +94,21 @@ async function answer(
     if (!hasToken && !isOurHost(headers.host, names)) {
       const hint =
         token === undefined
-          ? 'Open it by its address, or by the name that chaos serve --listen was given.'
+          ? 'Use the IP address of the server, or the name that you gave to chaos serve --listen.'
           : 'Add the token that chaos serve printed to the URL.';
-      refuse(421, 'This is no server of that name', hint);
+      refuse(421, 'Unknown host name', hint);
       return;
     }
     if (target === undefined) {
-      refuse(400, 'This address names no file');
+      refuse(400, 'Invalid URL');
       return;
     }
     if (token !== undefined && !hasToken) {
-      refuse(403, 'Who are you?', 'Open the address that chaos serve has printed, with its token.');
+      refuse(
+        403,
+        'Token required',
+        'Open the full URL that chaos serve printed, including its token.',
+      );
       return;
     }
     if (hasUrlToken && !DATA_FILE.test(target.file)) {
@@ -144,8 +148,8 @@ async function listen(at: ListenAt, listener: Listener): Promise<readonly Server
 }
 
 function taken({ port }: ListenAt, cause: unknown): ChaosError {
-  return new ChaosError('cannot-run-here', `port ${String(port)} is taken by another program`, {
-    hint: 'is it chaos serve in another terminal? Another port: --port 8643; any free one: --port 0',
+  return new ChaosError('cannot-run-here', `port ${String(port)} is already in use`, {
+    hint: 'chaos serve may be running in another terminal. Use --port 8643, or --port 0 for any free port',
     cause,
   });
 }
@@ -169,15 +173,19 @@ function listenOn(host: string, port: number, listener: Listener): Promise<Serve
 }
 
 function forbidden(port: number, cause: unknown): ChaosError {
-  return new ChaosError('cannot-run-here', `port ${String(port)} is not permitted to this user`, {
-    hint: 'ports below 1024 are for root: --port 8642',
-    cause,
-  });
+  return new ChaosError(
+    'cannot-run-here',
+    `you are not permitted to listen on port ${String(port)}`,
+    {
+      hint: 'ports below 1024 require root; use --port 8642',
+      cause,
+    },
+  );
 }
 
 function noAddress(host: string, cause: unknown): ChaosError {
-  return new ChaosError('usage', `--listen: ${host} is no address of this machine`, {
-    hint: 'ip address; 0.0.0.0 stands for all of them',
+  return new ChaosError('usage', `--listen: ${host} is not an address of this machine`, {
+    hint: 'run ip address to list the addresses, or use 0.0.0.0 for all of them',
     cause,
   });
 }

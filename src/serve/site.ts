@@ -53,8 +53,12 @@ export class Site {
           document: await this.#page(directory).get(),
         });
       } else {
-        const text = 'There is nothing to see here';
-        sendNotice(request, response, { status: 404, text, hint: 'All runs are at /' });
+        const text = 'Page not found';
+        sendNotice(request, response, {
+          status: 404,
+          text,
+          hint: 'The dashboard at / lists all runs.',
+        });
       }
     }
   }

@@ -1,7 +1,7 @@
 import type { RunResult } from '../check/result.ts';
 import type { Report, ReportCheck } from '../report/report.ts';
 
-const REASON = 'the run is still going on';
+const REASON = 'the run is still in progress';
 
 /**
  * The report of a run that goes on. What holds so far may not hold in the end, and what the machine or a fault did may still

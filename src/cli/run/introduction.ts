@@ -1,7 +1,7 @@
+import { clockName } from '../../kernel/choice-text.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { textOfMs } from '../duration-text.ts';
-import { clockName } from './story-lines.ts';
 
 function kernelLine({ kernel, clock, why }: RunFile): string {
   return `kernel    ${kernel}, ${clockName(clock)}: ${why}`;

@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ifThere } from '../../host/absent.ts';
+import { labeled } from '../../report/paint.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
 import { withOwnNames, type Cell } from '../../runner/read/cells.ts';
 import { newDirectoryUnder, removeIfEmpty, timeForName } from '../../runner/run-directory.ts';
@@ -31,7 +32,7 @@ export async function runAsked(
   writeSummary({ outcomes, refused }, settings, io);
   removeNights(outcomes, settings, io);
   const nights = indexOfAll({ outcomes, refused }, settings, io);
-  if (nights !== undefined && !settings.json) io.out(`dashboard  ${nights}\n`);
+  if (nights !== undefined && !settings.json) io.out(`${labeled('dashboard', nights)}\n`);
   const codes = [...refused, ...outcomes].map(({ code }) => code);
   // of the last night all had passed
   return codes.length === 0 ? EXIT.pass : combineExitCodes(codes);

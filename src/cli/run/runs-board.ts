@@ -1,10 +1,11 @@
+import { kernelChoiceText } from '../../kernel/choice-text.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { silent, type Progress } from '../../runner/caller.ts';
 import type { Io } from '../io.ts';
 import { urgentText } from './progress.ts';
 import { RunStory } from './run-story.ts';
 import { clipped, ioAbove, openScreen, type Screen } from './screen.ts';
-import { clockText, kernelText } from './story-lines.ts';
+import { clockText } from './story-lines.ts';
 
 const HEARTBEAT_MS = 30_000;
 const REDRAW_MS = 250;
@@ -61,7 +62,7 @@ function runsBoard(count: number, screen: Screen, io: Io): RunsBoard {
     follow(label, run) {
       const story = new RunStory(run.plan);
       atWork.set(label, story);
-      const kernel = kernelText(run);
+      const kernel = kernelChoiceText(run);
       // nearly always the same for all
       if (!kernels.has(kernel)) screen.print(kernel);
       kernels.add(kernel);

@@ -1,4 +1,5 @@
 import { countText } from '../../check/words.ts';
+import { kernelChoiceText } from '../../kernel/choice-text.ts';
 import { questionOf } from '../../report/question.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import type { Chapter, RunStory } from './run-story.ts';
@@ -8,21 +9,13 @@ import { clipped } from './screen.ts';
 const MOST_TO_COME = 5;
 const WIDEST_NAME = 24;
 
-export function clockName(clock: RunFile['clock']): string {
-  return clock === 'real' ? 'real time' : 'warp clock';
-}
-
-export function kernelText({ kernel, clock, why }: RunFile): string {
-  return `${kernel} kernel, ${clockName(clock)}: ${why}`;
-}
-
 /** What is asked, and of what. */
 export function headLines(run: RunFile): readonly string[] {
   const { plan, docker, noFaults } = run;
   const question = questionOf(plan.about);
   return [
     `${plan.name}${question === '' ? '' : `  ${question}`}`,
-    `${countText(plan.topology.nodes.length, 'node')}, seed ${String(plan.seed)}; ${kernelText(run)}`,
+    `${countText(plan.topology.nodes.length, 'node')}, seed ${String(plan.seed)}; ${kernelChoiceText(run)}`,
     ...(docker ? [`docker: ${docker.why}`] : []),
     ...(noFaults ? ['control run: no faults are injected (--no-faults)'] : []),
   ];
@@ -43,7 +36,7 @@ export function liveLines(story: RunStory, wallMs: WallTimes, columns: number): 
   const now = story.nowNs;
   if (!story.isReady) {
     const awaited = story.awaited();
-    const isWaiting = story.phase === 'waiting until ready' && awaited.length > 0;
+    const isWaiting = story.phase === 'waiting until the lab is ready' && awaited.length > 0;
     const what = isWaiting ? `waiting for ${awaited.join(', ')}` : story.phase;
     return [clipped(`▸  ${what}`, columns), `   ${clockText(wallMs.gone)} elapsed`];
   }

@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { jsonText } from '../../errors.ts';
 import { groupBy } from '../../group-by.ts';
 import { commandText } from '../../report/figures.ts';
+import { labeled } from '../../report/paint.ts';
 import { tableHtml, tableMarkdown, tableOf, tableText, type RunTable } from '../../report/table.ts';
 import type { Io } from '../io.ts';
 import { pageAssets } from '../../runner/judge.ts';
@@ -57,7 +58,7 @@ export function tellOutcomes(
     openLines({ outcomes, refused }, io),
     ...tables.map((one) => tableText(one, columns).trimEnd()),
     restLine({ outcomes, refused }),
-    parent === undefined ? '' : `runs       ${parent}`,
+    parent === undefined ? '' : labeled('runs', parent),
   ];
   io.out(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);
 }
@@ -65,7 +66,8 @@ export function tellOutcomes(
 /** Only on a terminal: the command is of no use in a CI log. */
 function sayHowToOpen(run: FinishedRun | undefined, io: Io): void {
   if (run === undefined || !io.outIsTty) return;
-  io.out(`open       ${commandText(['chaos', 'open', shortPath(run.directory, io.cwd)])}\n`);
+  const command = commandText(['chaos', 'open', shortPath(run.directory, io.cwd)]);
+  io.out(`${labeled('open', command)}\n`);
 }
 
 /** Of each scenario that ran several times. */

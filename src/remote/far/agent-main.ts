@@ -31,7 +31,7 @@ async function serve(): Promise<void> {
   for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => process.stdin.destroy());
   // however the input ends
   await channels.listen(process.stdin, { opened }).catch(() => undefined);
-  channels.fail(new ChaosError('interrupted', 'the connection has ended'));
+  channels.fail(new ChaosError('interrupted', 'the connection was closed'));
   await Promise.all(atWork);
 }
 

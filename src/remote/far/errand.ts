@@ -44,6 +44,6 @@ export async function runErrand(
   else
     throw new ChaosError(
       'cannot-run-here',
-      `the command has died (${String(child.signalCode ?? child.exitCode)})`,
+      `the command ended unexpectedly (${String(child.signalCode ?? child.exitCode)})`,
     );
 }

@@ -63,7 +63,9 @@ export class HostedRuns implements Disposable {
         follow,
       );
       if (finished.unwritten !== undefined)
-        say(`the lab host has no reports of it: ${sentError(finished.unwritten).message}`);
+        say(
+          `the reports could not be written on the lab host: ${sentError(finished.unwritten).message}`,
+        );
       if (reports !== null) this.#kept.add(parent);
       return finished;
     } catch (error) {
@@ -77,9 +79,7 @@ export class HostedRuns implements Disposable {
       try {
         writeIndex(parent);
       } catch (error) {
-        process.stderr.write(
-          `the page of all runs is not up to date: ${sentError(error).message}\n`,
-        );
+        process.stderr.write(`the dashboard was not updated: ${sentError(error).message}\n`);
       }
     }
   }
@@ -90,7 +90,10 @@ function directoryUnder(parent: string, name: string): string {
     return newDirectoryUnder(parent, `${timeForName(new Date())}-${name}`);
   } catch (cause) {
     const { code, message } = sentError(cause);
-    throw new ChaosError(code, message, { hint: 'another directory: --remote-reports DIR', cause });
+    throw new ChaosError(code, message, {
+      hint: 'choose another directory with --remote-reports DIR',
+      cause,
+    });
   }
 }
 

@@ -99,9 +99,9 @@ export class JobDirectory {
     if (!hasOutcome()) {
       throw new ChaosError(
         'cannot-run-here',
-        `${this.job.id} has ended before this run was done: interrupted, killed, or by a full disk or a restart`,
+        `the job ${this.job.id} ended before this run finished: it was interrupted or killed, the disk was full, or the machine restarted`,
         {
-          hint: 'if it was the logout that killed it, KillUserProcesses=no in logind.conf',
+          hint: 'if the job was killed at logout, set KillUserProcesses=no in logind.conf',
         },
       );
     }
@@ -159,18 +159,22 @@ export function findJob(id: string | null): JobDirectory {
   const found = id === null && jobs.length === 1 ? jobs[0] : jobs.find(({ job }) => job.id === id);
   if (found !== undefined) return found;
   if (jobs.length === 0) {
-    throw new ChaosError('not-found', 'nothing is detached', { hint: 'chaos run --detach FILE' });
+    throw new ChaosError('not-found', 'there are no detached jobs', {
+      hint: 'chaos run --detach FILE',
+    });
   }
   const list = jobs
-    .map(({ job, goesOn }) => `${job.id} (${goesOn ? 'goes on' : 'has ended'})`)
+    .map(({ job, goesOn }) => `${job.id} (${goesOn ? 'running' : 'ended'})`)
     .join(', ');
   if (id === null)
-    throw new ChaosError('usage', `several are detached: ${list}`, { hint: 'chaos attach ID' });
+    throw new ChaosError('usage', `there are several detached jobs: ${list}`, {
+      hint: 'chaos attach ID',
+    });
   const near = nearName(
     id,
     jobs.map(({ job }) => job.id),
   );
-  throw new ChaosError('not-found', `${id} is not detached; there is ${list}`, {
+  throw new ChaosError('not-found', `there is no detached job ${id}; available jobs: ${list}`, {
     hint: near === undefined ? undefined : `did you mean ${near}?`,
   });
 }

@@ -26,8 +26,8 @@ async function carry(options: ConnectOptions): Promise<ChaosError> {
     timeoutMs,
   );
   const why = end === 'silent' ? `no heartbeat for ${timeoutMs / 1000} s` : 'it was closed';
-  return new ChaosError('cannot-run-here', `the connection to ${name} is lost: ${why}`, {
-    hint: 'what this command ran there ends by itself; chaos run --detach goes on without a connection',
+  return new ChaosError('cannot-run-here', `lost the connection to ${name}: ${why}`, {
+    hint: 'the work on the lab host stops automatically. To keep runs going without a connection, use chaos run --detach',
   });
 }
 

@@ -101,8 +101,8 @@ export class Connection implements AsyncDisposable {
   /** Gives why it has ended. */
   async #listen(say: (line: string) => void): Promise<ChaosError> {
     const lost = (why: string): ChaosError =>
-      new ChaosError('cannot-run-here', `the connection to ${this.name} is lost: ${why}`);
-    let reason = lost('its process was killed');
+      new ChaosError('cannot-run-here', `lost the connection to ${this.name}: ${why}`);
+    let reason = lost('the connection process was killed');
     this.#carrier.on('message', (news: CarrierNews) => {
       if (news.type === 'line') say(news.text);
       else if (news.type === 'connected') this.about = news.about;
@@ -130,8 +130,10 @@ export class Connection implements AsyncDisposable {
     if (hint.startsWith('did you mean') || hint.includes('--remote-reports')) return hint;
     if (hint === 'sudo chaos ...')
       return `log in as root: --on root@${this.name.replace(/^.*[@/]/u, '')}`;
-    const there = hint.startsWith('chaos ') ? `with${this.on}: ${hint}` : `there: ${hint}`;
+    const there = hint.startsWith('chaos ')
+      ? `run with${this.on}: ${hint}`
+      : `on the lab host: ${hint}`;
     const isBrought = /chaos (?:images (?:build|pull|import)|kernel build)/u.test(hint);
-    return isBrought ? `--install brings what this machine has; or ${there}` : there;
+    return isBrought ? `use --install to copy it from this machine, or ${there}` : there;
   }
 }

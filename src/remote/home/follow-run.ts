@@ -45,7 +45,8 @@ export async function followRun(
     return await fetchRun(connection, end, directory);
   } catch (error) {
     prepareRunDirectory(directory);
-    if (end?.stays === true) caller.say(`not fetched: ${connection.name}:${end.directory}`);
+    if (end?.stays === true)
+      caller.say(`the run was not downloaded; it is in ${connection.name}:${end.directory}`);
     throw error;
   }
 }
@@ -53,7 +54,10 @@ export async function followRun(
 /** A name that the lab host gives to something that is made here. */
 export function plainName(name: string): string {
   if (/^[^./][^/]*$/u.test(name)) return name;
-  throw new ChaosError('cannot-run-here', `the lab host has sent a path for a name: ${name}`);
+  throw new ChaosError(
+    'cannot-run-here',
+    `the lab host sent a path where a file name was expected: ${name}`,
+  );
 }
 
 async function show(news: News, prepared: Prepared, follow: Follow, on: string): Promise<RunEnd> {
@@ -89,7 +93,7 @@ async function fetchRun(
   if (judged.report.digest !== end.digest) {
     throw new ChaosError(
       'cannot-run-here',
-      `the events of ${connection.name}:${end.directory} are not those of its run: their digest is ${judged.report.digest}, and was ${end.digest}`,
+      `the downloaded event log of ${connection.name}:${end.directory} does not match the run: its checksum is ${judged.report.digest}, expected ${end.digest}`,
     );
   }
   channel.send('arrived');

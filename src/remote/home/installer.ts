@@ -32,13 +32,15 @@ export class Installer {
     const connection = this.#connection;
     for (const { path, digest, version } of usualKernels()) {
       if (this.#kernels.includes(digest)) continue;
-      say(`${connection.name}: installs the embedded kernel ${version} (${digest})`);
+      say(`${connection.name}: installing the embedded kernel ${version} (${digest})`);
       const members = ['linux', 'info.json'].flatMap((name) => [
         ...membersAt(join(dirname(path), name), name),
       ]);
       const problem = await connection.ask('kernel', await sendFiles(connection, members));
       if (problem !== null)
-        say(`${connection.name}: it does not start there, and is not kept: ${problem}`);
+        say(
+          `${connection.name}: the kernel does not boot on the lab host, so it was not installed: ${problem}`,
+        );
     }
   }
 
@@ -65,7 +67,7 @@ export class Installer {
     const connection = this.#connection;
     const { signal } = interrupts;
     const names = lacking.map(nameOf);
-    say(`${connection.name}: installs the images ${names.join(', ')}`);
+    say(`${connection.name}: installing the images ${names.join(', ')}`);
     using scratch = new Scratch();
     const archive = join(scratch.path(), 'images.tar');
     await exportImages(archive, names, { environment, signal, progress: () => undefined });

@@ -60,7 +60,7 @@ export async function startFarEnd(
   command.errors.off('data', talk.hear);
   const by = typeof bySsh2 === 'string' ? `the system's ssh (${bySsh2})` : 'ssh2';
   const way = hops.map(({ user, host, port }) => `${user}@${host}:${port}`).join(' > ');
-  return { command, about: `${way}, by ${by}; this build is in ${directory}` };
+  return { command, about: `${way}, using ${by}; chaos is installed in ${directory}` };
 }
 
 function startScript({ install, timeoutMs }: ConnectOptions): Buffer {
@@ -84,7 +84,7 @@ async function followStart(
   const silence = setTimeout(() => {
     if (command.mayAsk && told.size === 0) return;
     heard.destroy(
-      new ChaosError('cannot-run-here', `${name} has not answered for ${patienceMs / 1000} s`),
+      new ChaosError('cannot-run-here', `${name} did not respond within ${patienceMs / 1000} s`),
     );
   }, patienceMs);
   try {
@@ -96,7 +96,7 @@ async function followStart(
       if (word === 'base') talk.loggedIn();
       if (word === 'starts') break;
       if (word !== 'send') continue;
-      say(`${name}: installs ${lacking(told).join(' and ')} in ${told.get('base') ?? ''}`);
+      say(`${name}: installing ${lacking(told).join(' and ')} in ${told.get('base') ?? ''}`);
       sendLacking(command, told).catch((error: unknown) => heard.destroy(error as Error));
     }
     return told;
@@ -146,13 +146,11 @@ function notStarted(told: Told, said: string, { name, install }: ConnectOptions)
     const why = isFull
       ? 'no space left'
       : said.trim().split('\n').slice(-3).join('; ') || 'the connection was closed';
-    return new ChaosError(
-      'cannot-run-here',
-      `${name}: chaos cannot be installed in ${base}: ${why}`,
-      {
-        hint: isFull ? 'make room there: 50 MB, and 100 MB more for Node' : undefined,
-      },
-    );
+    return new ChaosError('cannot-run-here', `${name}: cannot install chaos in ${base}: ${why}`, {
+      hint: isFull
+        ? 'free some disk space on the lab host: 50 MB for chaos, and another 100 MB for Node'
+        : undefined,
+    });
   }
   const { version, id } = thisBuild();
   const [chaos, node] = [told.get('lacks-chaos'), told.get('lacks-node')];
@@ -161,21 +159,25 @@ function notStarted(told: Told, said: string, { name, install }: ConnectOptions)
       ? []
       : [
           chaos === ''
-            ? 'no chaos'
-            : `another version of chaos, ${chaos}, where this is ${version} (build ${id})`,
+            ? 'chaos is not installed'
+            : `chaos ${chaos} is installed, but this machine has ${version} (build ${id})`,
         ]),
     ...(node === undefined
       ? []
-      : [node === '' ? 'no Node' : `Node ${node}, where 20.19 or 22.12 at least is needed`]),
+      : [
+          node === ''
+            ? 'Node is not installed'
+            : `Node ${node} is installed, but chaos needs Node 20.19, 22.12 or later`,
+        ]),
   ];
   return new ChaosError(
     'cannot-run-here',
-    `${name} has ${has.join('; and ') || 'closed the connection'}`,
+    `${name}: ${has.join('; ') || 'the connection was closed'}`,
     {
       hint:
         platform === undefined
-          ? `the same command with --install brings what is missing to ${base} there`
-          : `it is ${platform}, and this machine ${PLATFORM}: install the same version there, with chaoslab on the PATH`,
+          ? `add --install to copy the missing parts to ${base} on the lab host`
+          : `the lab host is ${platform}, but this machine is ${PLATFORM}. Install the same version on the lab host, with chaoslab in its PATH`,
     },
   );
 }

@@ -63,13 +63,13 @@ async function configOf(hop: Hop): Promise<ConnectConfig> {
   const keyword = OF_OPENSSH_ALONE.find((each) =>
     hop.values(each.toLowerCase()).some((value) => value !== 'none'),
   );
-  if (keyword !== undefined) throw new Error(`${hop.name} has ${keyword}`);
+  if (keyword !== undefined) throw new Error(`${hop.name} uses ${keyword}`);
   const known = knownKeys(hop);
   if (known.length === 0 || known.some(({ type }) => type.startsWith('@'))) {
-    throw new Error(`known_hosts has no plain keys alone for ${hop.name}`);
+    throw new Error(`known_hosts has no key for ${hop.name}, or an entry with an @ marker`);
   }
   const identities = await identitiesFor(hop);
-  if (identities.length === 0) throw new Error(`no key for ${hop.name} is at hand`);
+  if (identities.length === 0) throw new Error(`no usable private key for ${hop.name}`);
   const [family] = hop.values('addressfamily');
   return {
     host: hop.host,

@@ -33,8 +33,8 @@ export function hopsTo({ name, configFile }: Destination): readonly Hop[] {
   for (let names = [name]; names.length > 0;) {
     hops.unshift(...names.map((each) => resolveHop(each, configFile)));
     if (hops.length > MOST_HOPS) {
-      throw new ChaosError('usage', `more than ${MOST_HOPS} hosts are on the way to ${name}`, {
-        hint: 'a ProxyJump that holds for the jump host too goes round in a circle',
+      throw new ChaosError('usage', `the path to ${name} has more than ${MOST_HOPS} SSH hops`, {
+        hint: 'check for a loop: a ProxyJump setting may also match the jump host itself',
       });
     }
     // of a list only the first one is reached by its own ProxyJump
@@ -62,13 +62,13 @@ function resolveHop(name: string, configFile: string | undefined): Hop {
     encoding: 'utf8',
   });
   if (error !== undefined) {
-    throw new ChaosError('cannot-run-here', '--on needs OpenSSH, which knows your hosts and keys', {
+    throw new ChaosError('cannot-run-here', '--on needs OpenSSH to read your SSH configuration', {
       hint: 'apt-get install openssh-client',
     });
   }
   if (status !== 0) {
     const why = stderr.startsWith('usage:')
-      ? '[USER@]HOST[:PORT] is expected'
+      ? 'expected [USER@]HOST[:PORT]'
       : stderr.split(/\r?\n/u)[0];
     throw new ChaosError('usage', `--on ${name}: ${why?.trim() ?? ''}`);
   }

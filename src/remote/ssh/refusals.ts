@@ -5,8 +5,8 @@ import { knownName } from './known-hosts.ts';
 
 export function notReached(hop: Hop, why: string): ChaosError {
   return refusal(
-    `${hop.name} cannot be reached: ${why}`,
-    `this has to work first: ${sshTo(hop)} true`,
+    `cannot reach ${hop.name}: ${why}`,
+    `check that this command works: ${sshTo(hop)} true`,
   );
 }
 
@@ -19,37 +19,37 @@ export function refusalOf(hops: readonly Hop[], said: string): ChaosError {
     const hop = hopOf(unknown);
     const forgets = ['/dev/null', 'none'].includes(hop.values('userknownhostsfile')[0] ?? 'none');
     return refusal(
-      `the host key of ${hop.name} is unknown: known_hosts has none for ${unknown}`,
-      `${forgets ? 'give it a UserKnownHostsFile that keeps keys; ' : ''}log in once, and compare the fingerprint with what its administrator says: ${sshTo(hop)}`,
+      `the host key of ${hop.name} is unknown: known_hosts has no entry for ${unknown}`,
+      `${forgets ? 'set UserKnownHostsFile to a real file; ' : ''}log in once, and verify the fingerprint with the host's administrator: ${sshTo(hop)}`,
     );
   }
   const [, revoked] = /host key for (\S+) (?:was|is marked as) revoked/iu.exec(said) ?? [];
   if (revoked !== undefined) {
     return refusal(
       `the host key of ${hopOf(revoked).name} is revoked`,
-      'ask its administrator for a new one',
+      "ask the host's administrator for a new key",
     );
   }
   const [, changed] = /host key for (\S+) has changed/iu.exec(said) ?? [];
   if (changed !== undefined) {
     const hop = hopOf(changed);
-    const [shown = 'another'] = /SHA256:[\w+/]+/u.exec(said) ?? [];
+    const [shown = 'another key'] = /SHA256:[\w+/]+/u.exec(said) ?? [];
     const [, file = 'known_hosts', line = '1'] =
       /Offending \S+ key in (.+):(\d+)/u.exec(said) ?? [];
     return refusal(
-      `the host key of ${hop.name} has changed: it shows ${shown}, not that of ${file}:${line}; somebody may be in between`,
-      `only if its administrator confirms that one: ${commandText(['ssh-keygen', '-R', changed, '-f', file])} && ${sshTo(hop)}`,
+      `the host key of ${hop.name} has changed: the host sent ${shown}, which does not match ${file}:${line}. This may be a man-in-the-middle attack`,
+      `only if the host's administrator confirms the new key: ${commandText(['ssh-keygen', '-R', changed, '-f', file])} && ${sshTo(hop)}`,
     );
   }
   const [, who, methods = ''] = /^(\S+): Permission denied \((.*)\)/mu.exec(said) ?? [];
   if (who !== undefined) {
     const hop = hops.findLast(({ user, host }) => who === `${user}@${host}`) ?? last;
     const what = /password|keyboard/u.test(methods)
-      ? 'a wrong password or none, and no key that it takes'
-      : 'no key that it takes';
+      ? 'no key was accepted, and the password was wrong or missing'
+      : 'no key was accepted';
     return refusal(
-      `${hop.name} does not let ${hop.user} in: ${what} (it accepts ${methods})`,
-      `see to the name of the user; for your key: ssh-add, or ${commandText(['ssh-copy-id', ...hop.argv])}`,
+      `cannot log in to ${hop.name} as ${hop.user}: ${what} (allowed methods: ${methods})`,
+      `check the user name. Load your key with ssh-add, or install it with ${commandText(['ssh-copy-id', ...hop.argv])}`,
     );
   }
   // only the first one is connected to from here

@@ -56,12 +56,12 @@ const ADDRESSES = 'addresses';
 
 /** What is asked for is one line of the report each. */
 const LOOKS: Readonly<Record<string, Look>> = {
-  'rules of nftables': { script: 'nft --stateless list ruleset', lines: ruleLines },
+  'nftables rules': { script: 'nft --stateless list ruleset', lines: ruleLines },
   'queueing disciplines': {
     script: 'tc -j qdisc show',
     lines: (stdout) => inAnyOrder(qdiscLines(readLists(stdout))),
   },
-  'filters of queueing disciplines': { script: FILTERS, lines: plainLines },
+  'tc filters': { script: FILTERS, lines: plainLines },
   links: {
     script: 'ip -j -details link show',
     lines: (stdout) => inAnyOrder(linkLines(readLists(stdout))),
@@ -74,7 +74,7 @@ const LOOKS: Readonly<Record<string, Look>> = {
     script: ROUTES,
     lines: (stdout) => inAnyOrder(routeLines(readLists(stdout))),
   },
-  'rules of routing': { script: 'ip -4 rule show && ip -6 rule show', lines: plainLines },
+  'routing rules': { script: 'ip -4 rule show && ip -6 rule show', lines: plainLines },
   'kernel settings': {
     // which congestion controls there are is the machine's to say: it loads them when anybody asks
     script: `grep -r '' /proc/sys/net/ipv4 /proc/sys/net/ipv6 2>/dev/null |
@@ -151,7 +151,7 @@ function saidInNetwork(node: string, pid: number, script: string): Promise<strin
     const done = (cause: ExecFileException | null, stdout: string, stderr: string): void => {
       if (cause === null) resolve(stdout);
       else {
-        const what = `the network of node '${node}' cannot be looked at: ${stderr.trim() || cause.message}`;
+        const what = `cannot read the network state of node '${node}': ${stderr.trim() || cause.message}`;
         reject(
           new ChaosError('cannot-run-here', what, { hint: `nsenter ${argv.join(' ')}`, cause }),
         );
@@ -186,7 +186,7 @@ function filesOf(pid: number, changes: readonly Change[]): readonly string[] {
 }
 
 function digestOf(path: string): string {
-  return ifThere('is gone', () => {
+  return ifThere('was removed', () => {
     const { mode, uid, gid, size } = lstatSync(path);
     const about = [mode.toString(8), uid, gid].join(' ');
     if ((mode & 0o170000) !== 0o100000 || size > LARGEST_FILE_BYTES) return about;
@@ -236,7 +236,7 @@ function changedLines(before: readonly Lines[], after: readonly Lines[]): readon
   const all = [...before, ...after].map((each) => new Set(each));
   const inOrder = (each: Lines | undefined): string =>
     (each ?? []).filter((line) => all.every((one) => one.has(line))).join('\n');
-  return inOrder(before.at(-1)) === inOrder(after.at(-1)) ? [] : ['in another order'];
+  return inOrder(before.at(-1)) === inOrder(after.at(-1)) ? [] : ['the order has changed'];
 }
 
 /** In each reading of the one side, and in none of the other. */

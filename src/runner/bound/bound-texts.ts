@@ -71,20 +71,20 @@ export function boundNotices(topology: Topology): readonly NotHonoured[] {
 
 function noticeOf({ file, target, type, bytes }: BoundFile): string | undefined {
   if (type === 'other') {
-    return 'is a socket, a pipe or a device of the machine: the node has none';
+    return 'is a socket, pipe or device, so it is not available in the node';
   }
   closeSync(openSync(file, 'r'));
   if (bytes > LARGEST_BOUND_BYTES) {
-    const hint = 'bind the files that the node needs, not the directory that they are in';
+    const hint = 'bind only the files that the node needs, not their whole directory';
     throw new ChaosError('not-found', `${file} is larger than 2 GiB`, { hint });
   }
   const found = mayBeText(bytes) ? asRead(target, file) : undefined;
   if (found === undefined) return undefined;
   const given =
     found.text === undefined
-      ? 'the node gets it as it is'
-      : 'the node gets it as UTF-8 with line ends of Linux';
-  return `is saved ${found.was}: ${given}`;
+      ? 'the node receives it unchanged'
+      : 'the node receives it as UTF-8 with Unix line endings';
+  return `is saved ${found.was}; ${given}`;
 }
 
 /** What `read` gives; what keeps us from the file is told at its node. */
@@ -100,7 +100,7 @@ function readable<T>({ file, node }: Pick<BoundFile, 'file' | 'node'>, read: () 
       message: `binds of '${node.name}': ${error.message}`,
       ...(error.hint !== undefined && { hint: error.hint }),
     };
-    throw new ChaosError('invalid', `the lab file ${node.position.file} has a mistake`, {
+    throw new ChaosError('invalid', `the lab file ${node.position.file} has an error`, {
       problems: [problem],
       cause,
     });
@@ -117,7 +117,7 @@ function asRead(
   const bytes = readFileSync(file);
   const text = textOf(bytes, file);
   if (!isNamed && text?.startsWith(SCRIPT) !== true) return undefined;
-  if (text === undefined) return { was: 'in another code page than UTF-8 (Latin-1?)' };
+  if (text === undefined) return { was: 'in an encoding other than UTF-8 (perhaps Latin-1)' };
   const plain = text.replaceAll(/\r\n?/gu, '\n');
   if (bytes.equals(Buffer.from(plain))) return undefined;
   const isUtf8 = bytes.includes(Buffer.from(text.slice(0, 8))) && !bytes.includes(0);
@@ -126,7 +126,7 @@ function asRead(
     ...(isUtf8 && bytes[0] === 0xef && bytes[1] === 0xbb ? ['with a byte-order mark'] : []),
     ...(plain === text
       ? []
-      : [`with line ends of ${text.includes('\r\n') ? 'Windows' : 'old Macs'}`]),
+      : [`with ${text.includes('\r\n') ? 'Windows' : 'classic Mac OS'} line endings`]),
   ];
   return { was: was.join(' and '), text: plain };
 }

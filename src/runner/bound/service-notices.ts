@@ -31,7 +31,7 @@ function scriptsOf(node: TopologyNode): readonly NotHonoured[] {
     if ((file.status.mode & ANYBODY_RUNS) !== 0) return [];
     const name = relative(process.cwd(), file.path);
     const shown = name.startsWith('..') ? file.path : name;
-    const message = `${shown} is not executable: chmod +x ${shown}`;
+    const message = `${shown} is not executable; run chmod +x ${shown}`;
     return [{ node: node.name, key: 'binds', message, position: node.position }];
   });
 }
@@ -48,6 +48,6 @@ export function machinePrograms({ topology, steps }: Plan): readonly NotHonoured
 function machineProgram(node: TopologyNode, program: string): readonly NotHonoured[] {
   if (node.foreign !== undefined || !program.startsWith('/') || OF_IMAGES.test(program)) return [];
   if (boundFile(node, program) !== undefined || !existsSync(program)) return [];
-  const message = `${program} is on this machine and not in the node: binds: [${program}:${program}]`;
+  const message = `${program} exists on this machine but not in the node; add binds: [${program}:${program}]`;
   return [{ node: node.name, key: 'binds', message, position: node.position }];
 }

@@ -10,7 +10,7 @@ export function checkNode({ topology }: Plan, name: string): void {
   const names = topology.nodes.map((node) => node.name);
   if (names.includes(name)) return;
   const near = nearName(name, names);
-  throw new ChaosError('usage', `The lab has no node "${name}".`, {
+  throw new ChaosError('usage', `the lab has no node "${name}"`, {
     hint: `${near === undefined ? '' : `did you mean ${near}? `}nodes: ${names.join(', ')}`,
   });
 }

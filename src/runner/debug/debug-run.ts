@@ -44,7 +44,7 @@ export async function readDebugTarget(
   if (livesOn(again.repeats)) {
     throw new ChaosError(
       'usage',
-      `${directory} ran on an existing lab, which chaos cannot start again.`,
+      `${directory} ran on an existing lab, which chaos cannot start again`,
       {
         hint: 'run the scenario with --pause-at STEP',
       },
@@ -53,19 +53,19 @@ export async function readDebugTarget(
   if (typeof again.pauseAt === 'string') {
     throw new ChaosError(
       'usage',
-      `${directory} was paused, so a replay cannot reach the same moments.`,
+      `${directory} was paused, so a replay cannot reproduce its timing`,
       {
         hint: 'run the scenario without --pause-at, and debug the new run',
       },
     );
   }
   if (isWrittenTo(directory)) {
-    throw new ChaosError('usage', `${directory} is in use by another chaos command.`, {
+    throw new ChaosError('usage', `${directory} is in use by another chaos command`, {
       hint: 'wait until that command has finished',
     });
   }
   if (await hasChangedLog(directory)) {
-    throw new ChaosError('invalid', `The event log of ${directory} was changed or truncated.`, {
+    throw new ChaosError('invalid', `the event log of ${directory} was changed or truncated`, {
       hint: `run "chaos replay ${directory}", and debug the new run`,
     });
   }
@@ -136,7 +136,9 @@ function endedEarly({ again }: DebugTarget, replay: RunFile, reason: string): Ch
     changes.length > 0
       ? `the build has changed since the stored run (${changes.join('; ')}); run the scenario again, and debug the new run`
       : 'run the scenario again with --keep-on-failure';
-  return new ChaosError('lab-failed', `The replay ended before the moment: ${reason}`, { hint });
+  return new ChaosError('lab-failed', `the replay ended before the requested time: ${reason}`, {
+    hint,
+  });
 }
 
 function eventsOf(directory: string): readonly RunEvent[] {

@@ -57,22 +57,18 @@ function momentWithoutReady(hasWaited: boolean, at: string | undefined): Moment 
   if (!hasWaited) {
     throw new ChaosError(
       'usage',
-      'The run ended while its lab was starting, so there is no lab to enter.',
+      'the run ended while its lab was starting, so there is no lab to enter',
       {
         hint: 'read the report, and the daemon logs under logs/ in the run directory',
       },
     );
   }
   if (at === undefined) {
-    return { atNs: 0, why: 'the end of its wait for ready', isBeforeReady: true };
+    return { atNs: 0, why: 'the ready timeout', isBeforeReady: true };
   }
-  throw new ChaosError(
-    'usage',
-    '--at: the run never became ready, so its timeline did not start.',
-    {
-      hint: 'leave out --at to enter the lab at the moment when the run gave up',
-    },
-  );
+  throw new ChaosError('usage', '--at: the run never became ready, so its timeline did not start', {
+    hint: 'leave out --at to enter the lab at the moment when the run gave up',
+  });
 }
 
 /** The end of the observation. After it, the lab is torn down. */
@@ -93,7 +89,7 @@ function firstViolation(run: StoredRun): Moment {
     const atNs = first.fromMs * 1e6 + inside((first.toMs - first.fromMs) * 1e6);
     return { atNs, why: `in the first violation of "${first.name}"` };
   }
-  throw new ChaosError('usage', 'The run has no violation to stop at.', { hint: choices(run) });
+  throw new ChaosError('usage', 'the run has no violation to stop at', { hint: choices(run) });
 }
 
 /** Stops shortly before the step's faults are cleared for the last time, when their effects are fully developed. */
@@ -123,14 +119,14 @@ function lastActiveSpan(
 function atTime(run: StoredRun, text: string): Moment {
   const atNs = timeSinceReady(run, text);
   if (atNs === undefined) {
-    throw new ChaosError('usage', `--at: "${text}" is neither a step nor a time since ready.`, {
+    throw new ChaosError('usage', `--at: "${text}" is neither a step nor a time after ready`, {
       hint: timeReferenceHint(text, run.steps) ?? choices(run),
     });
   }
   // Reports round long times to 100 ms.
   const lastNs = run.events.at(-1)?.t ?? 0;
   if (atNs > lastNs + INSIDE_NS) {
-    throw new ChaosError('usage', `--at: ${text} is after the end of the run.`, {
+    throw new ChaosError('usage', `--at: ${text} is after the end of the run`, {
       hint: choices(run),
     });
   }
@@ -159,7 +155,7 @@ function timeSinceReady(run: StoredRun, text: string): number | undefined {
 }
 
 function neverHappened(run: StoredRun, step: string, verb: 'started' | 'ended'): ChaosError {
-  return new ChaosError('usage', `--at: step "${step}" never ${verb} in this run.`, {
+  return new ChaosError('usage', `--at: step "${step}" never ${verb} in this run`, {
     hint: choices(run),
   });
 }

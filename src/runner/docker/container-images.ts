@@ -59,7 +59,7 @@ export function requireContainerImages(
 ): ContainerImages {
   const found = findContainerImages(environment, needed);
   if (found !== undefined) return found;
-  throw new ChaosError('cannot-run-here', 'the images of containers have not been built here', {
+  throw new ChaosError('cannot-run-here', 'the container images have not been built', {
     hint: `sudo ${buildCommand(needed).join(' ')}`,
   });
 }
@@ -113,8 +113,8 @@ export async function buildContainerImages(
   if (found !== undefined) return found;
   await requirePrograms();
   if (process.getuid?.() !== 0) {
-    throw new ChaosError('cannot-run-here', 'Docker needs root to take images', {
-      hint: `sudo ${buildCommand(needed).join(' ')} (then every user runs them)`,
+    throw new ChaosError('cannot-run-here', 'building the container images requires root', {
+      hint: `sudo ${buildCommand(needed).join(' ')} (afterwards, any user can run them)`,
     });
   }
   const names = setWith(needed);
@@ -144,15 +144,19 @@ async function layersOfAll(
 ): Promise<readonly ImageLayers[]> {
   const [missing] = imagesNotHere(environment, names);
   if (missing !== undefined) {
-    throw new ChaosError('not-found', `there is no image '${missing}' here`, {
-      hint: `sudo chaos images pull ${missing}, or import; of ours there are ${Object.keys(images).join(', ')}`,
+    throw new ChaosError('not-found', `the image '${missing}' is not installed`, {
+      hint: `run sudo chaos images pull ${missing}, or import it. Built-in images: ${Object.keys(images).join(', ')}`,
     });
   }
   const byDigest = names.find((name) => parseReference(name).digest?.startsWith('sha256:'));
   if (byDigest !== undefined) {
-    throw new ChaosError('cannot-run-here', `a Docker takes no image under a digest: ${byDigest}`, {
-      hint: 'chaos images pull it by its tag, and --image OLD=NEW',
-    });
+    throw new ChaosError(
+      'cannot-run-here',
+      `Docker cannot load an image that is named by digest: ${byDigest}`,
+      {
+        hint: 'chaos images pull NAME:TAG, then use --image OLD=NEW',
+      },
+    );
   }
   const ours = names.filter((name) => ownNameOf(name) !== undefined);
   const made = await ensureTrees(ours, { environment, progress });

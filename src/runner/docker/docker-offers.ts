@@ -35,7 +35,7 @@ export async function dockerOffers(
     host:
       'lacks' in machine
         ? refused([{ what: machine.lacks }])
-        : offer(`Docker ${machine.version} answers at ${machine.socket}`, [
+        : offer(`Docker ${machine.version} is running at ${machine.socket}`, [
             ...rootLacks(),
             ...host,
             ...stock,
@@ -47,13 +47,13 @@ export async function dockerOffers(
       ...stock,
       ...built,
     ]),
-    guest: offer('it ends with the run', [
+    guest: offer('Docker runs inside the embedded kernel and stops with the run', [
       ...dockerd,
       ...(kernel?.wires === true
         ? []
         : [
             {
-              what: 'there is no embedded kernel that can run Docker',
+              what: 'no embedded kernel with Docker support is installed',
               fix: buildHint('full').split(' '),
             },
           ]),
@@ -81,16 +81,16 @@ function builtLacks(
   const unless = (there: unknown, lack: Lack): Lack[] => (there === undefined ? [lack] : []);
   return {
     stock: unless(findContainerlab(environment), {
-      what: 'the stock containerlab has not been built',
+      what: 'containerlab has not been built',
       fix: ['chaos', 'lab', 'containerlab'],
     }),
     built: [
       ...imagesNotHere(environment, images).map((image) => ({
-        what: `image ${image} is not here`,
+        what: `image ${image} is not installed`,
         fix: ['chaos', 'images', 'pull', image],
       })),
       ...unless(findContainerImages(environment, images), {
-        what: 'the images have not been built',
+        what: 'the container images have not been built',
         fix: buildCommand(images),
       }),
     ],
@@ -104,22 +104,19 @@ function builtLacks(
 /** What stands against containerlab, or against our wires, on the kernel of this machine. */
 function hostKernelLacks(needs: KernelNeeds): readonly Lack[] {
   const lacks = hostLacks(needs, abilities()).map(({ what }) => ({
-    what: `the host's kernel has no ${what}`,
+    what: `the host kernel has no ${what}`,
   }));
   if (existsSync('/proc/modules')) return lacks;
-  return [
-    ...lacks,
-    { what: 'the machine has no /proc/modules, without which containerlab gives up' },
-  ];
+  return [...lacks, { what: 'containerlab needs /proc/modules, which this machine does not have' }];
 }
 
 /** Wires are moved into namespaces of containers that are the machine's. */
 function rootLacks(): readonly Lack[] {
-  return process.getuid?.() === 0 ? [] : [{ what: 'only root may enter its containers' }];
+  return process.getuid?.() === 0 ? [] : [{ what: "entering the host's containers requires root" }];
 }
 
 function noIsolation(): string {
   return process.getuid?.() === 0
-    ? 'this root has not all capabilities, and gets no user namespace that has them'
-    : 'this user has no range of sub-ids (/etc/subuid, package uidmap), or no user namespaces';
+    ? 'root lacks some capabilities here, and cannot create a user namespace that has them'
+    : 'this user has no subordinate UIDs (/etc/subuid, package uidmap), or user namespaces are disabled';
 }

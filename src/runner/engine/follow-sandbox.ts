@@ -60,7 +60,7 @@ export async function followSandbox(following: Following): Promise<SandboxEnd> {
     ...following,
     onRelease(cause) {
       limits.resume();
-      if (cause === 'pause') progress.say('goes on');
+      if (cause === 'pause') progress.say('resuming');
       else if (run.holdAtNs !== undefined) killer.expectEnd('released');
     },
   });
@@ -153,7 +153,10 @@ class Limits implements Disposable {
 
   #start(): void {
     this.#sinceMs = performance.now();
-    this.#timer = setTimeout(() => this.#killer.ask('wall limit'), Math.max(0, this.#wallLeftMs));
+    this.#timer = setTimeout(
+      () => this.#killer.ask('wall-clock limit reached'),
+      Math.max(0, this.#wallLeftMs),
+    );
   }
 }
 
@@ -185,8 +188,8 @@ function messageRecorder(hostLog: HostLog, directory: string): (message: EngineM
 /** The engine knows the directory by another name. */
 function logFailure(code: string, directory: string): string {
   if (code === 'ENOSPC') return `no space left in ${directory}`;
-  if (code === 'EDQUOT') return `the quota is used up in ${directory}`;
-  return `events.ndjson in ${directory} cannot be written on (${code})`;
+  if (code === 'EDQUOT') return `disk quota exceeded in ${directory}`;
+  return `cannot write to events.ndjson in ${directory} (${code})`;
 }
 
 /** Asks the engine to end, waits its grace, kills it; a second interrupt kills at once. */
@@ -213,22 +216,27 @@ class Killer {
   }
 
   ask(why: string): void {
-    this.#following.progress.say(`${why}: the engine heals and tears down (again: kill at once)`);
+    this.#following.progress.say(
+      `${why}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`,
+    );
     this.#following.sandbox.send('interrupt');
     this.expectEnd(why);
   }
 
   expectEnd(why: string): void {
-    this.#grace ??= setTimeout(() => this.kill(`${why}, and no end within its grace`), GRACE_MS);
+    this.#grace ??= setTimeout(
+      () => this.kill(`${why}, and the engine did not stop within the grace period`),
+      GRACE_MS,
+    );
   }
 
   killNow(signal: InterruptSignal): void {
     this.#following.hostLog.add({ type: 'interrupt', signal, second: true });
     const { progress, hasWatchdog } = this.#following;
     const stays = hasWatchdog
-      ? 'the watchdog undoes what was done outside of the sandbox'
-      : 'nothing stays on the host (the lab dies with its sandbox)';
-    progress.say(`killed: ${stays}; the run directory ends where it was`);
+      ? 'the watchdog will undo the changes outside the sandbox'
+      : 'the lab is removed with its sandbox, so nothing remains on the host';
+    progress.say(`killed: ${stays}; the run directory is incomplete`);
     this.kill('second interrupt');
   }
 

@@ -43,7 +43,7 @@ export async function startWatchdog({ runDirectory, runs }: WatchdogOptions): Pr
   const lines = createInterface({ input: child.stdout });
   lines.on('line', (line) => said.push(line));
   await Promise.race([once(lines, 'line'), once(child, 'exit'), once(child, 'error')]);
-  if (said.length === 0) throw new ChaosError('bug', 'the watchdog does not start');
+  if (said.length === 0) throw new ChaosError('bug', 'the watchdog failed to start');
   child.unref();
   return new Running(child, said, file, run);
 }

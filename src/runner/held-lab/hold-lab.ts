@@ -56,17 +56,17 @@ async function hold(directory: string, caller: Caller, onReady: () => void): Pro
     }
   });
   const exit = await sandbox.exited;
-  for (const failure of (await engine.end()).failures) say(`not removed: ${failure}`);
+  for (const failure of (await engine.end()).failures) say(`cleanup failed: ${failure}`);
   stop();
   const output = sandbox.output().trim();
   if (!seen.ready && interrupts.seen === undefined) {
-    throw new ChaosError('lab-failed', `the lab could not be brought up: ${output}`, {
-      hint: `logs are under ${join(directory, 'logs')}`,
+    throw new ChaosError('lab-failed', `the lab failed to start: ${output}`, {
+      hint: `see the logs in ${join(directory, 'logs')}`,
     });
   }
   if (exit.code !== 0 && interrupts.seen === undefined) {
     const how = exit.signal ?? `exit code ${String(exit.code)}`;
-    throw new ChaosError('lab-failed', `the lab ended by itself (${how}) ${output}`.trimEnd());
+    throw new ChaosError('lab-failed', `the lab stopped unexpectedly (${how}) ${output}`.trimEnd());
   }
   removeLab(directory);
 }
@@ -76,7 +76,7 @@ function endOnInterrupt(sandbox: Sandbox, { interrupts, say }: Caller): () => vo
   let grace: NodeJS.Timeout | undefined;
   const stopListening = interrupts.listen({
     first: () => {
-      say('taking the lab down (again: kill at once)');
+      say('stopping the lab (press Ctrl-C again to kill it)');
       sandbox.send('interrupt');
       grace = setTimeout(() => sandbox.kill(), GRACE_MS);
     },

@@ -33,8 +33,8 @@ function connected(lab: HeldLab): Promise<Socket> {
     socket.once('connect', () => resolve(socket));
     socket.once('error', (cause) => {
       reject(
-        new ChaosError('not-found', `the lab ${lab.name} does not answer`, {
-          hint: 'chaos lab list; chaos cleanup removes what a killed lab left',
+        new ChaosError('not-found', `the lab ${lab.name} is not responding`, {
+          hint: 'chaos lab list shows its state; chaos cleanup removes the files of a killed lab',
           cause,
         }),
       );

@@ -106,17 +106,17 @@ export function findLab(environment: Environment, name: string | undefined): Hel
     const [only] = labs;
     if (only !== undefined && labs.length === 1) return only;
     throw labs.length === 0
-      ? new ChaosError('not-found', 'no lab is up', {
+      ? new ChaosError('not-found', 'no lab is running', {
           hint: 'chaos lab up -d FILE. To enter a scenario, use chaos debug RUN or chaos run --pause-at STEP',
         })
-      : new ChaosError('usage', `several labs are up: ${names.join(', ')}`, {
-          hint: 'say which: --lab NAME',
+      : new ChaosError('usage', `several labs are running: ${names.join(', ')}`, {
+          hint: 'select one with --lab NAME',
         });
   }
   const found = labs.find((lab) => lab.name === name);
   if (found !== undefined) return found;
   const near = nearName(name, names);
-  throw new ChaosError('not-found', `no lab called ${name} is up`, {
+  throw new ChaosError('not-found', `no lab named ${name} is running`, {
     hint: near === undefined ? 'chaos lab list' : `did you mean ${near}?`,
   });
 }

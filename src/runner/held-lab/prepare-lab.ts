@@ -28,7 +28,7 @@ export function runOfLab(
   { name, file, driver, docker, kernel }: AskedLab,
 ): AskedRun {
   if (topology.attached !== undefined) {
-    throw new ChaosError('usage', `the lab ${topology.attached.lab} is up already`, {
+    throw new ChaosError('usage', `the lab ${topology.attached.lab} is already running`, {
       hint: 'containerlab inspect',
     });
   }
@@ -48,14 +48,14 @@ export async function prepareLab(asked: AskedRun, caller: Caller): Promise<Prepa
   const path = join(makeLabsDirectory(caller.environment), name);
   const lock = takeLabName(path);
   if (lock === undefined) {
-    throw new ChaosError('usage', `a lab called ${name} is up already`, {
-      hint: `chaos lab down ${name}, or another --name`,
+    throw new ChaosError('usage', `a lab named ${name} is already running`, {
+      hint: `chaos lab down ${name}, or choose another name with --name`,
     });
   }
   removeTree(path);
   const startedAt = new Date().toISOString();
   const prepared = fillRunDirectory(path, { ...parts, command, id: name, startedAt }, home?.links);
-  if (parts.kernel === 'embedded') caller.say(`kernel: embedded: ${parts.why}`);
+  if (parts.kernel === 'embedded') caller.say(`embedded kernel: ${parts.why}`);
   if (parts.docker) caller.say(`docker: ${parts.docker.why}`);
   prepareDocker(prepared, caller.environment);
   return { ...prepared, lock };

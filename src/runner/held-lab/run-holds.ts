@@ -57,7 +57,7 @@ export class RunHolds implements Disposable {
     if (message.type === 'held') {
       this.#cause = message.cause;
       this.#begin(message.cause).catch((error: unknown) => {
-        this.#context.progress.say(`Cannot hold the lab: ${messageOf(error)}`);
+        this.#context.progress.say(`cannot keep the lab running: ${messageOf(error)}`);
         this.release();
       });
     }
@@ -99,7 +99,7 @@ export class RunHolds implements Disposable {
   /** undefined: the run has not failed, so its lab is not kept */
   #why(cause: HoldCause): string | undefined {
     const { directory, run, hostLog } = this.#context;
-    if (run.holdAtNs !== undefined) return 'held for chaos debug';
+    if (run.holdAtNs !== undefined) return 'paused for chaos debug';
     if (cause === 'pause') {
       const isStep = run.plan.steps.some(({ id }) => id === run.pauseAt);
       return `paused ${isStep ? 'before' : 'at'} ${run.pauseAt ?? ''}`;
@@ -121,7 +121,7 @@ export class RunHolds implements Disposable {
     if (isExec && !run.plan.topology.nodes.some(({ name }) => name === request.node)) return;
     hostLog.add({ type: 'touched', node: isExec ? request.node : '' });
     if (this.#cause === 'pause' && !this.#isTouched) {
-      progress.say('!  touched: a command ran in the lab, so this run cannot pass');
+      progress.say('!  a manual command ran in the lab, so this run cannot pass');
     }
     this.#isTouched = true;
   }

@@ -46,14 +46,14 @@ export function imageChecks(
     const name = `image ${own.release === DEFAULT_RELEASE ? own.name : nameOf(own)}`;
     if (tree !== undefined) {
       const version = ownVersion(own);
-      const detail = `is here${version === undefined ? '' : `: ${version}`}`;
+      const detail = `installed${version === undefined ? '' : `: ${version}`}`;
       return { name, ok: true, optional: true, detail };
     }
     const sameRelease = missing.filter(({ release }) => release === own.release);
     const fix = [...buildCommand(builder), ...sameRelease.map((each) => each.name)];
     if (own.release !== DEFAULT_RELEASE) fix.push('--release', own.release);
     const detail =
-      builder === 'user' ? 'not built yet: the first run that needs it builds it' : 'not built yet';
+      builder === 'user' ? 'not built yet: it will be built on first use' : 'not built yet';
     return {
       name,
       ok: false,
@@ -99,11 +99,11 @@ function imagesOfPlans(plans: readonly Plan[]): readonly OwnName[] {
 export async function archiveCheck(): Promise<DoctorCheck> {
   // other commands do without what it loads
   const { tryArchive } = await import('../../image/try-archive.ts');
-  const check = { name: "Debian's archive", optional: true };
+  const check = { name: 'Debian archive', optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
   const failure = await tryArchive();
   if (failure === undefined) {
-    const detail = `answers, and ${RELEASES.join(' and ')} are signed by keys that are here`;
+    const detail = `reachable, and the signatures of ${RELEASES.join(' and ')} are valid`;
     return { ...check, ok: true, detail };
   }
   return { ...check, ok: false, detail: oneLine(failure) };

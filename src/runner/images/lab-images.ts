@@ -88,7 +88,7 @@ export async function treesOfNodes(
         ? stored.find(({ name }) => canonicalReference(name) === wanted)
         : made[asked.indexOf(nameOf(own))];
     if (tree === undefined) {
-      throw new ChaosError('cannot-run-here', `image ${node.image} is not here`, {
+      throw new ChaosError('cannot-run-here', `image ${node.image} is not installed`, {
         hint: `chaos images pull ${node.image}`,
       });
     }
@@ -143,9 +143,13 @@ export function layersOf(
   return layerOrder(base?.layers ?? [], images).map((digest) => {
     const path = layerDirectory(digest, environment, seenBy);
     if (path !== undefined) return path;
-    throw new ChaosError('cannot-run-here', `a layer of the lab's images is gone: ${digest}`, {
-      hint: 'chaos images build',
-    });
+    throw new ChaosError(
+      'cannot-run-here',
+      `an image layer that the lab needs is missing: ${digest}`,
+      {
+        hint: 'chaos images build',
+      },
+    );
   });
 }
 

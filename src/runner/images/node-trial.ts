@@ -31,7 +31,8 @@ export async function tryNode(
     return { outcome: 'failed', detail: `these images are missing and cannot be built: ${names}` };
   }
   if (!ENGINE_IMAGES.every((image) => stored.has(nameOf(image)))) {
-    const detail = 'not tried: the first run on this kernel builds the images base and engine';
+    const detail =
+      'not tested: the images base and engine will be built by the first run on this kernel';
     return { outcome: 'not-tried', detail };
   }
   const problem = await runTrial(place, environment).catch(messageOf);

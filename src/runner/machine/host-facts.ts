@@ -63,7 +63,7 @@ async function read(): Promise<HostFacts> {
 export function changesOfHost(before: HostFacts, after: HostFacts): readonly string[] {
   return Object.entries(before).flatMap(([name, old]) => {
     const now = after[name];
-    if (now === undefined) return [`? ${name}: it could be read before, and not afterwards`];
+    if (now === undefined) return [`? ${name}: readable before the run, but not after it`];
     const known = devicesOf(before);
     // a sandbox has mounts of its own: those of the machine come and go with other people's work
     const gone = name === 'mount' ? [] : old.filter((line) => !now.includes(line));

@@ -24,22 +24,31 @@ export function readFailure(directory: string, name: string | undefined): Failur
   const { source, result } = judge(directory);
   const { run, events, context, digest } = source;
   const refusal = (why: string, hint: string): ChaosError =>
-    new ChaosError('usage', `${directory} cannot be tried again: ${why}`, { hint });
+    new ChaosError('usage', `cannot rerun ${directory}: ${why}`, { hint });
   if (livesOn(run)) {
-    throw refusal('its lab lives on, so no two runs begin alike', 'run the scenario on a lab file');
+    throw refusal(
+      'it used an existing lab, so reruns would not start from the same state',
+      'run the scenario with a lab file',
+    );
   }
   if (run.pauseAt !== null) {
-    throw refusal('its lab may have been changed by hand', 'run it without --pause-at');
+    throw refusal(
+      'it was paused, so its lab may have been changed manually',
+      'run it without --pause-at',
+    );
   }
   if (result.endReason !== 'completed') {
-    throw refusal(`it did not come to its end (${result.endReason})`, 'its command is in run.json');
+    throw refusal(
+      `it did not complete (${result.endReason})`,
+      'run it again; the command is in run.json',
+    );
   }
   const check = failedCheck(result, name);
   const guard = check.signals.find((path) => path.startsWith('guard.'));
   if (guard !== undefined) {
     throw refusal(
-      `the check reads ${guard}, and no guard can trip where steps keep their times`,
-      "ask about a check of the guard's condition",
+      `the check reads ${guard}, but guards cannot trigger in reruns, which use fixed step times`,
+      "choose a check that tests the guard's condition directly",
     );
   }
   const again = readRunAgain(directory);

@@ -164,6 +164,6 @@ function describe(path: string, cwd: string): NamedScenario {
     const { name, about = '', tags = [] } = scenario.data;
     return { name, description: about, file, tags };
   } catch {
-    return { name: file, description: 'not valid: chaos validate says why', file, tags: [] };
+    return { name: file, description: 'invalid: run chaos validate for details', file, tags: [] };
   }
 }

@@ -21,14 +21,14 @@ export async function readRunningLab(
   const asked = await askMachineDocker(process.env);
   if ('lacks' in asked) {
     if (held !== undefined) throw labOfOurs(name, held.file);
-    throw new ChaosError('cannot-run-here', `lab '${name}' cannot be reached: ${asked.lacks}`, {
-      hint: 'DOCKER_HOST=unix:///path/of/its/socket, or start the daemon',
+    throw new ChaosError('cannot-run-here', `cannot reach lab '${name}': ${asked.lacks}`, {
+      hint: 'start the Docker daemon, or set DOCKER_HOST=unix:///path/to/docker.sock',
     });
   }
   const { docker, socket } = asked;
   const containers = await findLab(docker, name, held?.file);
   if (process.getuid?.() !== 0) {
-    throw new ChaosError('cannot-run-here', `only root may look into the nodes of lab '${name}'`, {
+    throw new ChaosError('cannot-run-here', `accessing the nodes of lab '${name}' requires root`, {
       hint: 'sudo chaos ...',
     });
   }

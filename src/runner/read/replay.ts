@@ -52,7 +52,7 @@ function whyNotRepeatable(
   directory: string,
 ): string | undefined {
   if (clock !== 'warp' || driver !== 'netns')
-    return 'it ran in real time, which never gives the same bytes twice';
+    return 'it ran in real time, and such runs are never identical';
   if (typeof pauseAt === 'string') return 'it was paused, and a pause runs in real time';
   if (eventsFileOf(directory) === undefined)
     return 'it never started, or its events.ndjson is missing';
@@ -63,6 +63,6 @@ function checkRepeatable(run: RunFile, directory: string): void {
   const why = whyNotRepeatable(run, directory);
   if (why === undefined) return;
   throw new ChaosError('usage', `${directory} cannot be replayed: ${why}`, {
-    hint: 'its command is in run.json; only runs on the warp clock without a pause can be replayed or exported. To share the result, send report.html',
+    hint: 'only runs on the warp clock without a pause can be replayed or exported. The original command is in run.json. To share the result, send report.html',
   });
 }

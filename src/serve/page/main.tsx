@@ -10,7 +10,7 @@ const here = window.location.pathname;
 const data = document.getElementById('data');
 const line = document.createElement('aside');
 line.className = 'live';
-line.setAttribute('aria-label', 'What goes on');
+line.setAttribute('aria-label', 'Live status');
 line.hidden = true;
 
 let shown = document.documentElement.dataset['version'];
@@ -83,7 +83,7 @@ function follow(): void {
     () => {
       lastSaid = '';
       line.classList.add('lost');
-      line.replaceChildren(textOf('chaos serve does not answer: this is how it was last'));
+      line.replaceChildren(textOf('chaos serve is not responding. This page may be out of date.'));
       line.hidden = false;
       timer = window.setTimeout(follow, LOST_EVERY_MS);
     },
