@@ -1,10 +1,10 @@
-import { countText, listText } from '../check/words.ts';
+import { listText } from '../check/words.ts';
 import { columns } from '../report/columns.ts';
 import { visibleTexts } from '../report/visible-texts.ts';
 import type { ComparedMeasure, ComparedScenario, Comparison, Judged } from './comparison.ts';
 import {
   byText,
-  checkText,
+  checkChangeText,
   headlineText,
   intervalText,
   isQuiet,
@@ -14,11 +14,12 @@ import {
   scenarioText,
   seedsText,
   sortFigures,
+  unrepeatableText,
   wayOf,
   type Sorted,
   type Way,
 } from './compare-words.ts';
-import { changeTexts } from './what-changed.ts';
+import { changeTexts, inputLabel } from './what-changed.ts';
 
 const WIDTH = 80;
 
@@ -39,7 +40,7 @@ export function comparisonText(
   const quiet = all.filter((each) => !shown.includes(each)).map(({ one }) => scenarioText(one));
   const rest = [
     ...absent.map(({ scenario, what, why }) => `? ${scenario === '' ? what : scenario}: ${why}`),
-    ...(quiet.length > 0 ? [`unmoved   ${quiet.join(', ')}`] : []),
+    ...(quiet.length > 0 ? [`no significant change   ${quiet.join(', ')}`] : []),
     ...(onlyBefore.length > 0 ? [`only before   ${onlyBefore.map(scenarioText).join(', ')}`] : []),
     ...(onlyAfter.length > 0 ? [`only after   ${onlyAfter.map(scenarioText).join(', ')}`] : []),
   ];
@@ -58,7 +59,7 @@ function scenarioLines(one: ComparedScenario, sorted: Sorted, shown: Shown): rea
   const { before, after, unrepeatable } = one;
   const checks = sorted.checks.flatMap(({ check, way }) => [
     `  ${MARKS[way]} ${check.name}`,
-    `      ${checkText(check.before)}, then ${checkText(check.after)}`,
+    `      ${checkChangeText(check)}`,
   ]);
   const rest = restText(sorted, shown.tolerance);
   return [
@@ -68,15 +69,12 @@ function scenarioLines(one: ComparedScenario, sorted: Sorted, shown: Shown): rea
       ['after', runsText(after)],
       ['changed', changedText(one)],
     ]),
-    ...unrepeatable.slice(0, 1).map(() => {
-      const count = countText(unrepeatable.length, 'run');
-      return `  ! ${count} of the same scenario, seed and build went another way: a fault of chaos`;
-    }),
+    ...(unrepeatable.length > 0 ? [`  ! ${unrepeatableText(unrepeatable.length)}`] : []),
     ...one.missing.map(({ what, why }) => `  ? ${what}: ${why}`),
     ...checks,
     ...sorted.suspect.flatMap((check) => [
       `  ? ${check.name}`,
-      `      ${checkText(check.before)}, then ${checkText(check.after)}; ${seedsText(check)}`,
+      `      ${checkChangeText(check)}; ${seedsText(check)}`,
     ]),
     ...measureLines(one, sorted, shown),
     ...(rest === '' || shown.isVerbose ? [] : [`  ${rest}`]),
@@ -96,14 +94,14 @@ export function changedText({ changed, inputs, repeated, after }: ComparedScenar
   const parts = [...changeTexts(changed, inputs)];
   if (repeated === after.runs.length) {
     return parts.length === 0
-      ? 'nothing: these are the same runs, to the last byte'
+      ? 'nothing: the runs are identical'
       : `${parts.join(', ')}; the runs have the same events as earlier ones`;
   }
-  const { unknown } = changed;
+  const unknown = changed.unknown.map(inputLabel);
   const named =
     unknown.length > 3 ? [...unknown.slice(0, 2), `${String(unknown.length - 2)} others`] : unknown;
-  if (named.length > 0) parts.push(`not known: ${listText(named)}`);
-  return parts.length === 0 ? 'nothing but the seeds' : parts.join(', ');
+  if (named.length > 0) parts.push(`not recorded: ${listText(named)}`);
+  return parts.length === 0 ? 'nothing, except possibly the seeds' : parts.join(', ');
 }
 
 function measureLines(
@@ -120,10 +118,13 @@ function measureLines(
   ]);
   const differing = isVerbose ? [] : sorted.differing.map((measure) => cells('?', measure));
   return [
-    ...(moved.length === 0 ? [] : table([[...HEAD, '95 % interval'], ...moved])),
+    ...(moved.length === 0 ? [] : table([[...HEAD, '95 % confidence'], ...moved])),
     ...(differing.length === 0
       ? []
-      : ['  too few runs: these differ, perhaps by chance', ...table([HEAD, ...differing])]),
+      : [
+          '  these values differ, but more runs are needed to rule out chance',
+          ...table([HEAD, ...differing]),
+        ]),
     ...(sorted.differing.length === 0 ? [] : [`  ${seedsText(...sorted.differing)}`]),
   ];
 }
@@ -141,7 +142,7 @@ function table(rows: readonly (readonly string[])[]): readonly string[] {
   return lines.map((line) => `  ${line}`);
 }
 
-const HEAD = ['  measure', 'before', 'after', 'by'];
+const HEAD = ['  measure', 'before', 'after', 'change'];
 
 function cells(mark: string, measure: ComparedMeasure): readonly string[] {
   const { name, before, after, unit } = measure;
@@ -149,9 +150,9 @@ function cells(mark: string, measure: ComparedMeasure): readonly string[] {
 }
 
 export const JUDGED: Readonly<Record<Judged, string>> = {
-  moved: 'by less than the tolerance',
-  steady: 'steady',
-  open: 'perhaps chance',
+  moved: 'within tolerance',
+  steady: 'unchanged',
+  open: 'not significant',
   'too-few': 'too few runs',
-  unknown: 'not known',
+  unknown: 'no data',
 };

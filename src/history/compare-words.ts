@@ -1,7 +1,7 @@
 import { mean } from 'simple-statistics';
-import { countText, percentText } from '../check/words.ts';
+import { countText, listText, percentText } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
-import { measureText, OUTCOME_WORDS } from '../report/figures.ts';
+import { measureText } from '../report/figures.ts';
 import { isOrdered, toleratedOf } from './compared-measures.ts';
 import type { CheckCount, ComparedCheck, ComparedMeasure, ComparedRuns } from './comparison.ts';
 import type { ComparedScenario, Comparison, Figure, ScenarioName, Value } from './comparison.ts';
@@ -13,11 +13,16 @@ export function scenarioText({ scenario, variant }: ScenarioName): string {
   return [scenario, ...variant].join(', ');
 }
 
-/** '10 runs: 8 pass, 2 fail' */
+const RESULT_WORDS: Readonly<Record<string, string>> = {
+  pass: 'passed',
+  fail: 'failed',
+  'not-clean': 'with failed cleanup',
+};
+
+/** '10 runs: 8 passed, 2 failed' */
 export function runsText({ runs, outcomes }: ComparedRuns): string {
-  const words: Readonly<Record<string, string>> = { ...OUTCOME_WORDS, unfinished: 'Unfinished' };
   const counts = Object.entries(outcomes).map(([outcome, count]) => {
-    return `${String(count)} ${(words[outcome] ?? outcome).toLowerCase()}`;
+    return `${String(count)} ${RESULT_WORDS[outcome] ?? outcome}`;
   });
   return `${countText(runs.length, 'run')}: ${counts.join(', ')}`;
 }
@@ -71,13 +76,24 @@ function isNumeric({ before, after }: ComparedMeasure): boolean {
   return [...before, ...after].every((value) => typeof value === 'number');
 }
 
-/** 'failed in 2 of 10' */
-export function checkText({ held, failed, known }: CheckCount): string {
+/** 'failed in 2 of 10 runs' */
+function checkText({ held, failed, known }: CheckCount): string {
   const all = held + failed + known;
-  if (all === 0) return 'not known';
-  if (failed + known === 0) return `held in ${all === 1 ? 'its run' : `all ${String(all)}`}`;
-  const word = failed === 0 ? 'failed as known' : 'failed';
-  return `${word} in ${all === 1 ? 'its run' : `${String(failed + known)} of ${String(all)}`}`;
+  if (all === 0) return 'no result';
+  const count = failed + known;
+  const runs = (n: number): string =>
+    all === 1 ? 'the only run' : `${String(n)} of ${String(all)} runs`;
+  if (count === 0) return `passed in ${runs(all)}`;
+  return `${failed === 0 ? 'failed as expected' : 'failed'} in ${runs(count)}`;
+}
+
+/** 'passed in 10 of 10 runs → failed in 2 of 10 runs' */
+export function checkChangeText({ before, after }: ComparedCheck): string {
+  return `${checkText(before)} → ${checkText(after)}`;
+}
+
+export function unrepeatableText(count: number): string {
+  return `${countText(count, 'run')} differed from an earlier run with the same scenario, seed and build: this is a bug in chaos`;
 }
 
 export type Way = 'worse' | 'better' | 'moved';
@@ -168,7 +184,7 @@ export function seedsText(...figures: readonly Figure[]): string {
   return `about ${String(most)} seeds are needed on each side`;
 }
 
-/** '3 figures moved: 2 worse, 1 better (14 scenarios)' */
+/** '2 regressions, 1 improvement in 14 scenarios' */
 export function headlineText(comparison: Comparison): string {
   const { scenarios, onlyBefore, absent = [] } = comparison;
   const isIncomplete =
@@ -188,25 +204,30 @@ function changesText({ scenarios, tolerance }: Comparison): string {
   );
   const counts = WORST_FIRST.flatMap((way) => {
     const count = ways.filter((each) => each === way).length;
-    return count === 0 ? [] : [`${String(count)} ${way === 'moved' ? 'other' : way}`];
+    return count === 0 ? [] : [countText(count, CHANGE_NOUNS[way])];
   });
   const differing = sorted.reduce((sum, one) => sum + one.differing.length + one.suspect.length, 0);
   const all = countText(scenarios.length, 'scenario');
-  if (counts.length > 0)
-    return `${countText(ways.length, 'figure')} moved: ${counts.join(', ')} (${all})`;
-  if (differing > 0) return `Too few runs of ${all} to tell a change from chance`;
+  if (counts.length > 0) return `${listText(counts)} in ${all}`;
+  if (differing > 0) return `Results differ in ${all}, but more runs are needed to rule out chance`;
   return scenarios.every(({ repeated, after }) => repeated === after.runs.length)
-    ? `The same runs again, to the last byte, of ${all}`
-    : `Nothing moved more than chance in ${all}`;
+    ? `The runs are identical in ${all}`
+    : `No significant change in ${all}`;
 }
 
-/** What else is not said: '21 figures surely moved by less than 10 %, 3 by no more than chance' */
+const CHANGE_NOUNS: Readonly<Record<Way, string>> = {
+  worse: 'regression',
+  better: 'improvement',
+  moved: 'significant change',
+};
+
+/** 'other checks and measures: 21 within the 10 % tolerance, 3 with no significant change' */
 export function restText({ unmoved, equal, open, unknown }: Sorted, tolerance: number): string {
   const parts = [
-    ...(unmoved > 0 ? [`${String(unmoved)} moved by less than ${percentText(tolerance)}`] : []),
-    ...(equal > 0 ? [`${String(equal)} did not differ in these few runs`] : []),
-    ...(open > 0 ? [`${String(open)} by no more than chance`] : []),
-    ...(unknown > 0 ? [`${String(unknown)} are not known on one side`] : []),
+    ...(unmoved > 0 ? [`${String(unmoved)} within the ${percentText(tolerance)} tolerance`] : []),
+    ...(equal > 0 ? [`${String(equal)} similar but with too few runs`] : []),
+    ...(open > 0 ? [`${String(open)} with no significant change`] : []),
+    ...(unknown > 0 ? [`${String(unknown)} with no data on one side`] : []),
   ];
-  return parts.length === 0 ? '' : `of the other figures ${parts.join(', ')}`;
+  return parts.length === 0 ? '' : `other checks and measures: ${parts.join(', ')}`;
 }

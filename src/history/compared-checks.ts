@@ -5,8 +5,8 @@ import { isConclusive, type RunEntry } from './run-entry.ts';
 type CheckOutcome = 'pass' | 'fail' | 'known';
 
 /** Results that are compared like checks although the scenario does not declare them. */
-export const CLEAN = 'nothing is left behind on the machine';
-const PASSES = 'the run fails only by its checks';
+const CLEAN = 'chaos cleans up after the run';
+const PASSES = 'the run has no failure outside its checks';
 
 /** The failure rate of every check before and after, not yet tested for significance. */
 export function comparedChecks(

@@ -1,6 +1,6 @@
 import { countText, listText, percentText } from '../check/words.ts';
 import { differenceText, rangeText, seedsText } from './compare-words.ts';
-import { CLEAN, totalOf } from './compared-checks.ts';
+import { totalOf } from './compared-checks.ts';
 import { isOrdered, toleratedOf } from './compared-measures.ts';
 import type { ComparedCheck, ComparedMeasure } from './comparison.ts';
 
@@ -12,21 +12,24 @@ export interface Objection {
 }
 
 export function checkObjection(check: ComparedCheck): Objection | undefined {
-  const { name, before, after, judged, difference } = check;
+  const { before, after, judged, difference } = check;
   // Expected failures do not fail the gate.
   if (after.failed === 0) return undefined;
-  const failed = `${name === CLEAN ? 'violated' : 'failed'} in ${String(after.failed)} of ${countText(totalOf(after), 'run')}`;
+  const failed = `failed in ${String(after.failed)} of ${countText(totalOf(after), 'run')}`;
   if (difference === null) {
     return { kind: 'suspect', why: `${failed}, and the baseline has no result for it` };
   }
   const total = totalOf(before);
   if (before.held === total) {
-    return { kind: 'worse', why: `${failed}, and held in all ${String(total)} before` };
+    return {
+      kind: 'worse',
+      why: `${failed}, but never in the baseline (${countText(total, 'run')})`,
+    };
   }
-  const both = `${failed}, and in ${String(total - before.held)} of ${String(total)} before`;
+  const both = `${failed}, and in ${String(total - before.held)} of ${String(total)} in the baseline`;
   const isMoreFrequent = after.held * total < before.held * totalOf(after);
   if (isMoreFrequent && judged === 'moved') return { kind: 'worse', why: both };
-  const why = `${both}: too few runs to tell a change from chance; ${seedsText(check)}`;
+  const why = `${both}: too few runs to rule out chance; ${seedsText(check)}`;
   if (isMoreFrequent) return { kind: 'suspect', why };
   return judged === 'too-few' && before.held > 0 ? { kind: 'imprecise', why } : undefined;
 }
@@ -57,17 +60,20 @@ export function measureObjection(
   if (harmOf(difference.difference) > tolerated) {
     if (!hasDirection) {
       const hint = isOrdered(measure) ? DECLARE_DIRECTION : DECLARE_TEXT;
-      return { kind: 'suspect', why: `${change}, and the better direction is not known. ${hint}` };
+      return {
+        kind: 'suspect',
+        why: `${change}, and chaos cannot tell whether this is better or worse. ${hint}`,
+      };
     }
     if (judged === 'moved') return { kind: 'worse', why: change };
-    const why = `${change}: too few runs to tell a change from chance; ${seedsText(measure)}`;
+    const why = `${change}: too few runs to rule out chance; ${seedsText(measure)}`;
     return { kind: 'suspect', why };
   }
   const worst = Math.max(harmOf(difference.low), harmOf(difference.high));
   if (judged === 'moved' || worst <= MARGIN_IN_TOLERANCES * tolerated) return undefined;
-  const runs = `${countText(before.length, 'run')} against ${String(after.length)}`;
+  const runs = `${String(before.length)} before, ${String(after.length)} now`;
   const margin = percentText(MARGIN_IN_TOLERANCES * tolerance);
-  const why = `${change}: ${runs} are too few to rule out a regression of ${margin}; ${seedsText(measure)}`;
+  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin}; ${seedsText(measure)}`;
   return { kind: 'imprecise', why };
 }
 

@@ -4,8 +4,8 @@ import type { Finding, Gate, RunSet } from './gate.ts';
 
 const HEADLINES: Readonly<Record<Gate['outcome'], string>> = {
   'nothing-worse': 'PASS   nothing is worse than the baseline',
-  worse: 'WORSE  than the baseline',
-  unknown: 'UNKNOWN  whether anything is worse than the baseline',
+  worse: 'WORSE  at least one result is worse than the baseline',
+  unknown: 'UNKNOWN  there is not enough evidence to rule out a regression',
 };
 
 /** Names the runs that were compared, so that a result for old nights is recognized as such. */

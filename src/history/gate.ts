@@ -119,7 +119,7 @@ function recentObjections(
   if (before.length + after.length === all.length) return [];
   return objections(compareRuns(before, after, options))
     .filter(({ kind }) => kind !== 'imprecise')
-    .map((one) => ({ ...one, why: `compared with the newest night of the baseline: ${one.why}` }));
+    .map((one) => ({ ...one, why: `compared with the newest batch of the baseline: ${one.why}` }));
 }
 
 function lastingObjections(
@@ -142,8 +142,12 @@ export function absentRuns(baseline: RunSet, candidate: RunSet): readonly Findin
   return [
     ...[...unreadable].map((why) => ({ scenario: '', what: 'history', why })),
     ...[...groupBy(candidate.notRun, scenarioText)].map(([scenario, own]) => {
-      const count = own.length > 1 ? countText(own.length, 'run') : 'it';
-      return { scenario, what: 'scenario', why: `${count} could not run: ${own[0]?.reason ?? ''}` };
+      const count = own.length > 1 ? countText(own.length, 'run') : 'the scenario';
+      return {
+        scenario,
+        what: 'scenario',
+        why: `${count} could not ${own.length > 1 ? 'start' : 'run'}: ${own[0]?.reason ?? ''}`,
+      };
     }),
   ];
 }
@@ -156,9 +160,17 @@ function unmatchedScenarios(
   const explained = new Set(candidate.notRun.map(variantKey));
   const findings: Finding[] = onlyBefore
     .filter((name) => !explained.has(variantKey(name)))
-    .map((name) => ({ scenario: scenarioText(name), what: 'scenario', why: 'it did not run' }));
+    .map((name) => ({
+      scenario: scenarioText(name),
+      what: 'scenario',
+      why: 'the scenario is in the baseline, but did not run',
+    }));
   if (scenarios.length + onlyBefore.length === 0) {
-    findings.push({ scenario: '', what: 'baseline', why: 'it has no run of these scenarios' });
+    findings.push({
+      scenario: '',
+      what: 'baseline',
+      why: 'the baseline has no runs of these scenarios',
+    });
   }
   const runs = runsByScenario(candidate.runs);
   for (const name of onlyAfter) {
@@ -181,14 +193,17 @@ function newScenarioProblems(
   const problems = [...inconclusiveRuns(runs)];
   const failed = runs.filter((run) => isConclusive(run) && run.outcome !== 'pass').length;
   if (failed > 0) {
-    const why = `failed in ${String(failed)} of ${countText(runs.length, 'run')}, and the baseline has no run of it`;
+    const why = `failed in ${String(failed)} of ${countText(runs.length, 'run')}, and the baseline has no runs of this scenario`;
     problems.push({ what: 'scenario', why });
   }
   const refused = notRunBefore.find(({ scenario, file }) =>
     runs.some((run) => run.scenario === scenario || (file !== undefined && run.file === file)),
   );
   if (refused !== undefined) {
-    problems.push({ what: 'baseline', why: `it could not run this scenario: ${refused.reason}` });
+    problems.push({
+      what: 'baseline',
+      why: `this scenario could not run in the baseline: ${refused.reason}`,
+    });
   }
   return problems;
 }

@@ -33,7 +33,7 @@ function plainList({ runs }: LiveHistory, latest: LatestResults, title: string):
   const items = WORST_FIRST.flatMap((outcome) => newest.filter((run) => run.outcome === outcome));
   return `<h1>${quotedMarkup(title)}</h1>
 <p>${quotedMarkup(headline.text)}</p>
-<p>The newest, failures first:</p>
+<p>Most recent runs, with failures first:</p>
 <ul>
 ${items.map((run) => `<li>${plainItem(run)}</li>`).join('\n')}
 </ul>`;

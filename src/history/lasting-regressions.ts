@@ -31,7 +31,7 @@ export function lastingRegressions(
   return runsByNight(withoutRedefined(baseline, now))
     .toReversed()
     .flatMap((night) => {
-      const since = `compared with the night of ${night[0]?.invokedAt.slice(0, 16) ?? ''}`;
+      const since = `compared with the batch of ${night[0]?.invokedAt.slice(0, 16) ?? ''}`;
       return [...brokenChecks(night, now), ...worseMeasures(night, now, tolerance)].map(
         ({ what, why }) => ({ what, why: `${since}: ${why}` }),
       );
@@ -43,7 +43,7 @@ function brokenChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
   return [...(young[0]?.keys() ?? [])]
     .filter((name) => young.every((outcomes) => outcomes.get(name) === 'fail'))
     .filter((name) => old.every((outcomes) => outcomes.get(name) === 'pass'))
-    .map((what) => ({ what, why: 'it passed in every run then, and fails in every run now' }));
+    .map((what) => ({ what, why: 'passed in every run then, and fails in every run now' }));
 }
 
 function worseMeasures(before: Runs, after: Runs, tolerance: number): readonly MissingEvidence[] {

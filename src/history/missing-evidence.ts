@@ -21,7 +21,10 @@ export function missingEvidence(
   const [old, young] = [before.filter(isConclusive), after.filter(isConclusive)];
   const missing = [...inconclusiveRuns(after), ...fewerSeeds(before, after)];
   if (old.length === 0) {
-    missing.push({ what: 'baseline', why: `no conclusive run among ${String(before.length)}` });
+    missing.push({
+      what: 'baseline',
+      why: `no conclusive result in ${countText(before.length, 'run')}`,
+    });
   }
   if (old.length === 0 || young.length === 0) return missing;
   return [
@@ -75,7 +78,7 @@ function fewerSeeds(before: Runs, after: Runs): readonly MissingEvidence[] {
   const seedCount = (runs: Runs): number => new Set(runs.map(({ seed }) => seed)).size;
   const [expected, found] = [seedCount(newestNight(before)), seedCount(after)];
   if (found >= expected) return [];
-  const why = `only ${countText(found, 'seed')} ran, and the baseline has ${String(expected)}: ${String(expected)} seeds are needed`;
+  const why = `only ${countText(found, 'seed')} ran, but the baseline has ${String(expected)}; run at least ${String(expected)} seeds`;
   return [{ what: 'runs', why }];
 }
 
@@ -129,8 +132,8 @@ function whyNotExact(before: Measures, after: Measures): string | undefined {
   if (have === after.length && (had > 0 || before.length === 0)) return undefined;
   const partial = after.filter(({ status }) => status === 'partial').length;
   return [
-    `known in ${String(had)} of ${countText(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`,
-    ...(partial > 0 ? [`in ${String(partial)}, part of its window was not observed`] : []),
+    `has a value in ${String(had)} of ${countText(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`,
+    ...(partial > 0 ? [`part of its window was not observed in ${countText(partial, 'run')}`] : []),
   ].join('; ');
 }
 
@@ -156,5 +159,5 @@ function whyNotComparable(
     return shares.length === 0 ? undefined : mean(shares);
   });
   if (had === undefined || have === undefined || have >= had * (1 - tolerance)) return undefined;
-  return `latency covers only the answers: ${percentText(had)} of the requests were answered before, and ${percentText(have)} now`;
+  return `latency counts only answered requests, and fewer were answered: ${percentText(had)} before, ${percentText(have)} now`;
 }

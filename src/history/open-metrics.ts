@@ -47,31 +47,31 @@ export function openMetrics(history: LiveHistory): string {
     {
       name: 'chaos_night_start_time_seconds',
       unit: 'seconds',
-      help: 'When the last night began, since 1970.',
+      help: 'Start time of the latest batch of runs, in seconds since the Unix epoch.',
       samples: night === undefined ? [] : [{ labels: {}, value: Date.parse(night.at) / 1000 }],
     },
     {
       name: 'chaos_result_time_seconds',
       unit: 'seconds',
-      help: 'When the command that gave the latest result of a scenario started, since 1970.',
+      help: 'Start time of the command that produced the latest result of a scenario, in seconds since the Unix epoch.',
       samples: resultsByVariant.flatMap(resultTimeOf),
     },
     {
       name: 'chaos_runs',
       unit: '',
-      help: 'Runs of a scenario by their outcome.',
+      help: 'Number of runs in the latest result of a scenario, by outcome.',
       samples: resultsByVariant.flatMap(outcomesOf),
     },
     {
       name: 'chaos_check_runs',
       unit: '',
-      help: 'Runs of a scenario by what became of a check.',
+      help: 'Number of runs in the latest result of a scenario, by check and outcome of the check.',
       samples: all.flatMap(checksOf),
     },
     {
       name: 'chaos_measure_missing_runs',
       unit: '',
-      help: 'Runs of a scenario that have no value for a measure, for example because the network never converged.',
+      help: 'Number of runs that have no value for a measure, for example because the network never converged.',
       samples: all.flatMap(missingValuesOf),
     },
     ...measureFamilies(all),
@@ -163,7 +163,7 @@ function measureFamilies(cells: readonly (readonly RunEntry[])[]): readonly Fami
   return [...groupBy(found, ({ unit }) => unit)].map(([unit, own]) => ({
     name: unit === '' ? 'chaos_measure' : `chaos_measure_${unit}`,
     unit,
-    help: 'A measure of a scenario over the runs that know it.',
+    help: 'Minimum, mean and maximum of a measure, over the runs that have a value for it.',
     samples: own.map(({ sample }) => sample),
   }));
 }

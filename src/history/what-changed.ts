@@ -44,10 +44,10 @@ const FILE_DIGESTS: readonly string[] = ['scenario', 'lab', 'files of the lab'];
 /** Replaces the digests of the scenario and the lab by the names of parameters and files. */
 export function changeTexts({ changes }: WhatChanged, inputs?: ChangedInputs): readonly string[] {
   if (inputs === undefined || inputs.files.length === 0) {
-    return [...(inputs?.parameters ?? []), ...changes].map(changeText);
+    return [...(inputs?.parameters ?? []).map(parameterText), ...changes.map(changeText)];
   }
   return [
-    ...inputs.parameters.map(changeText),
+    ...inputs.parameters.map(parameterText),
     ...inputs.files.map(({ name, change }) =>
       change === 'changed' ? name : `${name} (${change})`,
     ),
@@ -79,9 +79,27 @@ function change(name: string, from = '', to = ''): Change {
   return DIGESTS.includes(name) ? { name, from: '', to: '' } : { name, from, to };
 }
 
-/** 'keepalived 2.2.7 → 2.2.8', 'the scenario' */
-export function changeText({ name, from, to }: Change): string {
+/** These names are keys in history files and in JSON output, so they are only translated for display. */
+const INPUT_LABELS: ReadonlyMap<string, string> = new Map([
+  ['scenario', 'scenario file'],
+  ['lab', 'lab file'],
+  ['files of the lab', 'files used by the lab'],
+  ['engine', 'chaos engine'],
+  ['node', 'Node.js'],
+  ['versions of daemons', 'daemon versions'],
+]);
+
+export function inputLabel(name: string): string {
+  return INPUT_LABELS.get(name) ?? name;
+}
+
+/** 'keepalived 2.2.7 → 2.2.8', 'scenario file' */
+export function changeText(change: Change): string {
+  return parameterText({ ...change, name: inputLabel(change.name) });
+}
+
+function parameterText({ name, from, to }: Change): string {
   if (from === '' && to === '') return name;
-  if (from === '') return `${name} ${to} is new`;
-  return to === '' ? `no ${name} any more` : `${name} ${from} → ${to}`;
+  if (from === '') return `${name} ${to} (added)`;
+  return to === '' ? `${name} (removed)` : `${name} ${from} → ${to}`;
 }

@@ -39,9 +39,10 @@ function partsOf(
     const measure = measurePath(text.trim());
     if (names.includes(measure)) return [{ measure }];
     const near = nearName(measure, names);
-    problems.add(path, `there is no measure '${text}'`, {
+    problems.add(path, `unknown measure '${text}'`, {
       ...(near !== undefined && { near }),
-      expected: names.length === 0 ? 'a section measure' : `one of ${names.join(', ')}`,
+      expected:
+        names.length === 0 ? "a measure defined under 'measure'" : `one of ${names.join(', ')}`,
     });
     return [];
   });

@@ -67,7 +67,10 @@ function measured(
   );
   if (typed === undefined || form === 'count' || form === 'value') return typed?.expression;
   if (typed.type === 'boolean' || typed.type === 'state') {
-    context.problems.add(path, `'${form}' needs a figure, and this is ${nameOfType(typed.type)}`);
+    context.problems.add(
+      path,
+      `'${form}' needs a numeric value, but this is ${nameOfType(typed.type)}`,
+    );
     return undefined;
   }
   return typed.expression;
@@ -164,7 +167,7 @@ function budgetOf(context: WatchedContext, path: YamlPath, { budget }: ExpectDat
   const isCount =
     typeof count === 'object' && count.dimension === 'count' && Number.isInteger(count.value);
   if (count !== undefined && !isCount) {
-    problems.add([...path, 'episodes'], `'${episodes ?? ''}' is no number of episodes`, {
+    problems.add([...path, 'episodes'], `'${episodes ?? ''}' is not a valid number of episodes`, {
       expected: 'a whole number such as 5',
     });
   }

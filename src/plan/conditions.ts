@@ -70,7 +70,7 @@ export function recoveryOf(context: WatchedContext, ready: PlannedReady): Planne
     return until(context, { conditions, holdNs, atMostNs: RECOVERY_AT_MOST_NS });
   }
   if (typeof recovery === 'string' && recovery.trim() === 'ready') {
-    context.problems.add(['recovery'], 'it does not say how long to wait at most', {
+    context.problems.add(['recovery'], "waiting for 'ready' needs a time limit", {
       expected: 'recovery: { until: ready, at-most: 90s }',
     });
     return { type: 'time', forNs: 0 };
@@ -79,9 +79,13 @@ export function recoveryOf(context: WatchedContext, ready: PlannedReady): Planne
     return { type: 'time', forNs: lengthAt(context, ['recovery'], recovery) ?? 0 };
   }
   if (context.scenario.data.ready === undefined && recovery.until.includes('ready')) {
-    context.problems.add(['recovery', 'until'], "there is no 'ready' to wait for", {
-      expected: 'a condition, or a section ready',
-    });
+    context.problems.add(
+      ['recovery', 'until'],
+      "cannot wait for 'ready': the scenario has no 'ready' section",
+      {
+        expected: "a condition, or a 'ready' section in the scenario",
+      },
+    );
   }
   const conditions = conditionsAt(context, ['recovery', 'until'], recovery.until, ready.that);
   const waited = waitOf(context, ['recovery'], recovery, { holdNs: ready.holdNs });
@@ -105,7 +109,7 @@ export function waitOf(
   if (holdNs === undefined || atMostNs === undefined) return undefined;
   if (holdNs <= atMostNs) return { holdNs, atMostNs };
   const key = hold === undefined ? 'at-most' : 'hold';
-  context.problems.add([...path, key], 'it has to hold for longer than there is time');
+  context.problems.add([...path, key], "'hold' is longer than the time limit");
   return undefined;
 }
 

@@ -26,10 +26,14 @@ export function convergenceMeasure(
   );
   const signal = able.get(id);
   if (signal === undefined) {
-    problems.add([...path, 'convergence'], `'${id}' sees neither a way nor routes`, {
-      expected: "the name of a probe of kind 'path', or of an observer of kind 'routes'",
-      near: nearName(id, [...able.keys()]),
-    });
+    problems.add(
+      [...path, 'convergence'],
+      `cannot measure convergence with '${id}': it does not report a path or routes`,
+      {
+        expected: "the name of a probe of kind 'path', or of an observer of kind 'routes'",
+        near: nearName(id, [...able.keys()]),
+      },
+    );
   }
   const edge = windows.stepEdge([...path, 'of'], of);
   if (signal === undefined || edge === undefined) return undefined;

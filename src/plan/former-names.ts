@@ -38,7 +38,7 @@ export function withFormerNames(
       if (conflict !== undefined) {
         const key: YamlPath = ['expect', entry, 'formerly'];
         problems.add(scenario.document.has([...key, index]) ? [...key, index] : key, conflict, {
-          hint: "'formerly' lists the earlier names of one check, which no check may use any more",
+          hint: "each name under 'formerly' must belong to this check only, and must no longer be in use",
         });
       }
       for (const name of names) claimed.add(name);

@@ -19,7 +19,7 @@ export class Groups {
     for (const [name, members] of Object.entries(declared)) {
       const path = ['groups', name];
       if (topology.nodes.some((node) => node.name === name)) {
-        problems.addKey(path, `a node of the lab is called '${name}' too`);
+        problems.addKey(path, `group '${name}' has the same name as a node in the lab`);
       }
       const nodes = members.flatMap(
         (text, index) => this.find(text, problems, [...path, index]) ?? [],
@@ -61,7 +61,7 @@ export class Groups {
     for (const term of text.split('|')) {
       const [, key = '', value = ''] = /^\s*([^=\s]+)\s*=\s*(.*?)\s*$/su.exec(term) ?? [];
       if (key === '' || value === '') {
-        problems.add(path, `'${text}' is no selector`, {
+        problems.add(path, `'${text}' is not a valid selector`, {
           expected: 'site=b, or role=leaf|role=spine',
         });
         return undefined;
@@ -81,7 +81,7 @@ export class Groups {
   #nothingSelected(key: string, value: string, problems: Problems, path: YamlPath): void {
     const labels = this.#topology.nodes.flatMap((node) => Object.keys(node.labels));
     const values = this.#topology.nodes.flatMap((node) => node.labels[key] ?? []);
-    const message = `no node of the lab has the label ${key}=${value}`;
+    const message = `no node in the lab has the label ${key}=${value}`;
     if (values.length === 0) {
       problems.add(path, message, { near: nearName(key, labels) });
     } else {

@@ -44,7 +44,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new ChaosError(
       'usage',
-      `${String(seed)} is no seed; expected an integer from 0 to 2^53 - 1`,
+      `${String(seed)} is not a valid seed; expected an integer from 0 to 2^53 - 1`,
     );
   }
   refuseNotYet(scenario);

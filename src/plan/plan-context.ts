@@ -44,7 +44,7 @@ export function lengthAt(
   const ns = problems.attempt(path, () => durationOf(parseExpression(text), params));
   if (ns === undefined) return undefined;
   if (ns < 0 || (ns === 0 && bounds.positive === true)) {
-    problems.add(path, ns < 0 ? `${text} is negative` : 'it has no length', {
+    problems.add(path, ns < 0 ? `${text} is negative` : 'the duration is zero', {
       expected: 'a duration above 0s',
     });
     return undefined;
@@ -62,6 +62,6 @@ export function isIn(
   const value = problems.attempt(path, () => foldParams(parseExpression(only), params));
   if (typeof value === 'boolean') return value;
   if (value !== undefined)
-    problems.add(path, `'${only}' is no condition`, { expected: '$loss > 10%' });
+    problems.add(path, `'${only}' is not a condition`, { expected: '$loss > 10%' });
   return true;
 }

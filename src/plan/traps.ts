@@ -39,8 +39,8 @@ export function trapsOf({ ready, steps, checks }: Plan): readonly Trap[] {
     if (from === undefined || !isStart(from) || !holds(expression)) continue;
     traps.push({
       position,
-      message: `'${check.form}' asks for ${text} at ${from.of}.start, where it holds already (ready)`,
-      hint: `when it is back after the fault: back: ${text}, of: ${from.of}.start, within: …`,
+      message: `'${check.form}' tests ${text} at ${from.of}.start, but 'ready' already makes it true at that time`,
+      hint: `to test recovery from the fault, use back: ${text}, of: ${from.of}.start, within: …`,
     });
   }
   for (const [index, { id, position, starts, ends }] of steps.entries()) {
@@ -48,16 +48,16 @@ export function trapsOf({ ready, steps, checks }: Plan): readonly Trap[] {
     if (isFirst && ends?.type === 'condition' && allHold(ends.conditions)) {
       traps.push({
         position,
-        message: `'${id}' lasts until ${textOf(ends.conditions)}, which holds already when it begins (ready)`,
-        hint: 'a length: for: 10s',
+        message: `step '${id}' lasts until ${textOf(ends.conditions)}, but 'ready' already makes this true when the step starts`,
+        hint: 'give the step a duration, such as for: 10s',
       });
     }
     const armed = starts?.type === 'when' ? armedBy(starts) : undefined;
     if (starts?.type === 'when' && armed !== undefined && allHold(starts.conditions)) {
       traps.push({
         position,
-        message: `'${id}' waits for ${textOf(starts.conditions)} from ${armed}.start on, where it holds already (ready)`,
-        hint: `after: ${armed}.end, or a condition that the fault breaks first`,
+        message: `step '${id}' waits for ${textOf(starts.conditions)} from ${armed}.start, but 'ready' already makes this true at that time`,
+        hint: `use after: ${armed}.end, or a condition that only becomes true because of the fault`,
       });
     }
   }

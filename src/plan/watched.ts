@@ -95,7 +95,9 @@ function readEntry(
 export const okSchema: z.ZodType<{ readonly loss: string; readonly over?: string | undefined }> = z
   .strictObject({
     loss: z.string().describe('a limit such as "< 5%"'),
-    over: length.optional().describe('the window before each moment; default: each single packet'),
+    over: length
+      .optional()
+      .describe('the sliding window for the loss; default: each packet counts by itself'),
   })
   .describe('the probe is ok while its loss is below a limit');
 
@@ -116,7 +118,7 @@ function probeOk(
   const limit = /^\s*<(?!=)\s*(.*\S)\s*$/su.exec(loss)?.[1];
   const lossPath = [...path, 'loss'];
   if (limit === undefined) {
-    problems.add(lossPath, `'${loss}' is no limit`, { expected: '"< 5%"' });
+    problems.add(lossPath, `'${loss}' is not an upper limit`, { expected: '"< 5%"' });
     return undefined;
   }
   const ratio = problems.attempt(lossPath, () => foldParams(parseExpression(limit), params));
@@ -127,7 +129,7 @@ function probeOk(
     !(ratio.value > 0) ||
     ratio.value > 1
   ) {
-    problems.add(lossPath, `'${limit}' is no limit for loss`, {
+    problems.add(lossPath, `'${limit}' is not a valid loss limit`, {
       expected: 'a percentage above 0%, such as < 5%',
     });
     return undefined;

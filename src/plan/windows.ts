@@ -37,7 +37,7 @@ export class Windows {
     const found = problems.attempt(path, () => this.#parse(text)) ?? [];
     return found.filter(({ window }) => {
       const empty = this.#length(window) <= 0;
-      if (empty) problems.add(path, `the window '${text}' has no length`);
+      if (empty) problems.add(path, `the window '${text}' is empty: it must end after it starts`);
       return !empty;
     });
   }
@@ -47,9 +47,13 @@ export class Windows {
     return this.#context.problems.attempt(path, () => {
       const value = timeOf(parseExpression(text), this.#scope());
       if (value.type !== 'span') return this.#edge(value, 'start');
-      throw new ExpressionError(text.indexOf(value.of), `which edge of '${value.of}'?`, {
-        expected: `${value.of}.start or ${value.of}.end`,
-      });
+      throw new ExpressionError(
+        text.indexOf(value.of),
+        `specify the start or the end of '${value.of}'`,
+        {
+          expected: `${value.of}.start or ${value.of}.end`,
+        },
+      );
     });
   }
 
@@ -59,8 +63,8 @@ export class Windows {
     if (edge === undefined) return undefined;
     if (edge.offsetNs === 0 && this.#steps.some(({ id }) => id === edge.of)) return edge;
     const id = this.#steps[0]?.id ?? 'cut';
-    this.#context.problems.add(path, `'${text}' is no edge of a step`, {
-      expected: `such as ${id}.start or ${id}.end`,
+    this.#context.problems.add(path, `'${text}' is not the start or the end of a step`, {
+      expected: `for example ${id}.start or ${id}.end`,
     });
     return undefined;
   }
@@ -68,7 +72,8 @@ export class Windows {
   #parse(text: string): readonly NamedWindow[] {
     const parsed = parseWindow(text);
     if (parsed.type === 'each-step') {
-      if (this.#faulty.length === 0) throw new ExpressionError(0, 'there are no steps');
+      if (this.#faulty.length === 0)
+        throw new ExpressionError(0, 'the timeline has no step with a fault');
       const { offset } = parsed;
       const more = offset === null ? 0 : durationOf(offset, this.#context.params);
       return this.#faulty.map(({ id }) => ({
@@ -87,7 +92,7 @@ export class Windows {
     }
     const value = timeOf(parsed.of, this.#scope());
     if (value.type !== 'span') {
-      throw new ExpressionError(0, `'${text}' is a moment or a duration, not a window`, {
+      throw new ExpressionError(0, `'${text}' is a point in time or a duration, not a window`, {
         expected: 'run, bursts + 10s, bursts.start .. 5s, each step',
       });
     }
@@ -120,7 +125,7 @@ export class Windows {
 
   #first(): PlannedStep {
     const [first] = this.#faulty;
-    if (first === undefined) throw new ExpressionError(0, 'there are no steps');
+    if (first === undefined) throw new ExpressionError(0, 'the timeline has no step with a fault');
     return first;
   }
 

@@ -71,10 +71,12 @@ export interface ExpectData {
 
 export const measureSchema: z.ZodType<MeasureData> = z
   .strictObject({
-    time: condition.optional().describe('how long it held, together'),
-    count: figure.optional().describe('how often it came to hold, or changed'),
-    longest: condition.optional().describe('the longest time that it held'),
-    value: figure.optional().describe('its value at a moment'),
+    time: condition.optional().describe('the total time for which the condition was true'),
+    count: figure
+      .optional()
+      .describe('how often the condition became true, or how often the value changed'),
+    longest: condition.optional().describe('the longest period for which the condition was true'),
+    value: figure.optional().describe("the value of the expression at the time given by 'at'"),
     p50: figure
       .optional()
       .describe("the median over time; for a probe's latency, over its packets or requests"),
@@ -83,19 +85,23 @@ export const measureSchema: z.ZodType<MeasureData> = z
       .describe(
         "the 99th percentile over time; for a probe's latency, over its packets or requests",
       ),
-    min: figure.optional(),
-    max: figure.optional(),
+    min: figure.optional().describe('the lowest value'),
+    max: figure.optional().describe('the highest value'),
     convergence: z
       .string()
       .optional()
-      .describe('how long a probe of kind path, or an observer of kind routes, took to converge'),
-    during: windowText.optional().describe('default: run'),
-    at: moment.optional(),
-    of: moment.optional().describe('of convergence: the edge of a step'),
+      .describe('the convergence time, as seen by this path probe or routes observer'),
+    during: windowText.optional().describe('the time window to measure; default: run'),
+    at: moment.optional().describe('for value: when to read it'),
+    of: moment
+      .optional()
+      .describe('for convergence: the start or end of a step, such as cut.start'),
     better: z
       .enum(betterWays)
       .optional()
-      .describe('which way it gets better, for chaos gate; default: lower, where that is obvious'),
+      .describe(
+        'which direction is an improvement, for compare and gate; default: derived from the signals',
+      ),
     about: z.string().optional(),
     only: only.optional(),
   })
@@ -103,22 +109,34 @@ export const measureSchema: z.ZodType<MeasureData> = z
 
 export const expectSchema: z.ZodType<ExpectData> = z
   .strictObject({
-    name: z.string().min(1).optional().describe('names the test case; default: the condition'),
+    name: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('the name of the check in reports; default: its form and condition'),
     formerly: oneOrMore(z.string().min(1))
       .optional()
       .describe(
         'earlier names of this check, so that runs stored under these names still match it',
       ),
-    always: condition.optional().describe('holds all the time, within its budget'),
+    always: condition
+      .optional()
+      .describe('the condition must be true throughout the window, except as the budget allows'),
     back: condition
       .optional()
-      .describe('holds again within a time of an edge, and on until the next fault begins or ends'),
+      .describe(
+        'the condition must recover in time (see of and within), and stay true until the next fault starts or ends',
+      ),
     eventually: condition
       .optional()
-      .describe('comes to hold within a time of a moment, and stays for hold'),
-    never: condition.optional().describe('does not hold at any moment'),
-    that: condition.optional().describe('holds at a moment'),
-    during: windowText.optional().describe('of always and never; default: run'),
+      .describe(
+        'the condition must become true in time (see of and within), and stay true for the hold time',
+      ),
+    never: condition.optional().describe('the condition must be false throughout the window'),
+    that: condition.optional().describe('the condition must be true at one point in time (see at)'),
+    during: windowText
+      .optional()
+      .describe('for always and never: the time window to check; default: run'),
     budget: z
       .strictObject({
         longest: length.optional(),
@@ -126,12 +144,18 @@ export const expectSchema: z.ZodType<ExpectData> = z
         episodes: number.optional(),
       })
       .optional()
-      .describe('of always: what may be missing'),
-    of: moment.optional().describe('of back and eventually: the moment from which within counts'),
-    within: length.optional().describe('of back and eventually'),
-    hold: length.optional().describe('of back (default: 1s) and eventually: for how long at least'),
-    at: moment.optional().describe('of that'),
-    known: z.string().min(1).optional().describe('why a failure is no surprise'),
+      .describe('for always: how long and how often the condition may be false'),
+    of: moment.optional().describe('for back and eventually: when the time limit starts'),
+    within: length.optional().describe('for back and eventually: the time limit'),
+    hold: length
+      .optional()
+      .describe('for back (default: 1s) and eventually: how long the condition must stay true'),
+    at: moment.optional().describe('for that: when to check the condition'),
+    known: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('marks the check as an expected failure, and gives the reason'),
     only: only.optional(),
   })
   .describe('exactly one of always, back, eventually, never, that');

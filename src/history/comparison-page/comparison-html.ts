@@ -2,17 +2,11 @@ import { createHash } from 'node:crypto';
 import { countText, percentText } from '../../check/words.ts';
 import { quotedMarkup as text } from '../../report/markup.ts';
 import { visibleTexts } from '../../report/visible-texts.ts';
-import type {
-  ComparedCheck,
-  ComparedMeasure,
-  ComparedRuns,
-  ComparedScenario,
-  Comparison,
-} from '../comparison.ts';
+import type { ComparedMeasure, ComparedRuns, ComparedScenario, Comparison } from '../comparison.ts';
 import { changedText, JUDGED } from '../compare-text.ts';
 import {
   byText,
-  checkText,
+  checkChangeText,
   headlineText,
   intervalText,
   isQuiet,
@@ -21,6 +15,7 @@ import {
   scenarioText,
   seedsText,
   sortFigures,
+  unrepeatableText,
   wayOf,
   type Sorted,
   type Way,
@@ -75,10 +70,10 @@ export function comparisonHtml(page: ComparisonPage): string {
 <body>
 <main>
 <h1>${text(title)}</h1>
-<p class="lead">From ${text(page.before.name)} to ${text(page.after.name)}. What moved did so by more than chance and by more than ${percentText(tolerance)}.</p>
-<p class="lead legend">Each dot is a run, each stroke a mean:<i></i>before<i class="after"></i>after</p>
+<p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${percentText(tolerance)}.</p>
+<p class="lead legend">Each dot is a run, and the vertical line is the mean:<span><i></i>before</span><span><i class="after"></i>after</span></p>
 ${shown.map(({ one, sorted }) => scenarioHtml(one, sorted, page)).join('\n')}
-${quiet.length === 0 ? '' : `<section aria-label="Unmoved"><h2 class="rest">${text(countText(quiet.length, 'scenario'))} did not move</h2>${quiet.map(({ one, sorted }) => quietHtml(one, sorted, page)).join('\n')}</section>`}
+${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(countText(quiet.length, 'scenario'))} with no significant change</h2>${quiet.map(({ one, sorted }) => quietHtml(one, sorted, page)).join('\n')}</section>`}
 <dl class="rest">${rest.map(([name, names]) => (names.length === 0 ? '' : `<dt>${name}</dt><dd>${text(names.join(', '))}</dd>`)).join('')}</dl>
 </main>
 </body>
@@ -90,7 +85,7 @@ function quietHtml(one: ComparedScenario, sorted: Sorted, page: ComparisonPage):
   return `<details><summary>${text(scenarioText(one))}</summary>${scenarioHtml(one, sorted, page)}</details>`;
 }
 
-const WAYS: Readonly<Record<Way, string>> = { worse: 'worse', better: 'better', moved: 'moved' };
+const WAYS: Readonly<Record<Way, string>> = { worse: 'worse', better: 'better', moved: 'changed' };
 
 function scenarioHtml(one: ComparedScenario, sorted: Sorted, page: ComparisonPage): string {
   const { tolerance } = page.comparison;
@@ -99,12 +94,12 @@ function scenarioHtml(one: ComparedScenario, sorted: Sorted, page: ComparisonPag
     one.variant.length === 0 ? '' : ` <span class="variant">${text(one.variant.join(', '))}</span>`;
   const item = (way: Way, label: string, what: string, details: string): string =>
     `<li><span class="way ${way}">${label}</span>${text(what)} <span class="counts">${text(details)}</span></li>`;
-  const counts = ({ before, after }: ComparedCheck): string =>
-    `${checkText(before)}, then ${checkText(after)}`;
   const checks = [
-    ...sorted.checks.map(({ check, way }) => item(way, WAYS[way], check.name, counts(check))),
+    ...sorted.checks.map(({ check, way }) =>
+      item(way, WAYS[way], check.name, checkChangeText(check)),
+    ),
     ...sorted.suspect.map((check) =>
-      item('moved', 'unknown', check.name, `${counts(check)}; ${seedsText(check)}`),
+      item('moved', 'unknown', check.name, `${checkChangeText(check)}; ${seedsText(check)}`),
     ),
     ...one.missing.map(({ what, why }) => item('moved', 'unknown', what, why)),
   ];
@@ -120,9 +115,9 @@ function scenarioHtml(one: ComparedScenario, sorted: Sorted, page: ComparisonPag
 <dt>after</dt><dd>${text(runsText(one.after))}${runsHtml(one.after, page.after)}</dd>
 <dt>changed</dt><dd>${text(changedText(one))}</dd>
 </dl>
-${unrepeatable.length === 0 ? '' : `<p class="fault">${countText(unrepeatable.length, 'run')} of the same scenario, seed and build went another way: a fault of chaos</p>`}
+${unrepeatable.length === 0 ? '' : `<p class="fault">${unrepeatableText(unrepeatable.length)}</p>`}
 ${checks.length === 0 ? '' : `<ul class="checks">${checks.join('')}</ul>`}
-${table(first, 'What moved')}
+${table(first, 'Changed measures')}
 ${others.length === 0 ? '' : `<details><summary>${countText(others.length, 'other measure')}</summary>${table(others, 'Other measures')}</details>`}
 </section>`;
 }
@@ -141,7 +136,7 @@ function runsHtml({ runs }: ComparedRuns, { path }: ComparedPlace): string {
   return `<ul class="runs">${links.join('')}</ul>`;
 }
 
-const FIGURES = ['before', 'after', 'by', '95 % interval'];
+const FIGURES = ['before', 'after', 'change', '95 % confidence interval'];
 
 function measuresHtml(
   measures: readonly ComparedMeasure[],
@@ -171,7 +166,7 @@ function measuresHtml(
   });
   const head = FIGURES.map((cell) => `<th scope="col" class="num">${cell}</th>`);
   return `<div class="scroll" tabindex="0" role="region" aria-label="${label}"><table>
-<thead><tr><th scope="col">measure</th><th scope="col">runs</th>${head.join('')}<th scope="col">what it is</th></tr></thead>
+<thead><tr><th scope="col">measure</th><th scope="col">runs</th>${head.join('')}<th scope="col">result</th></tr></thead>
 <tbody>
 ${rows.join('\n')}
 </tbody></table></div>`;

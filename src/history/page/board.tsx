@@ -3,10 +3,11 @@ import { countText } from '../../check/words.ts';
 import { groupBy } from '../../group-by.ts';
 import { stateOf, type Cell } from '../board.ts';
 import { filter, hrefOf } from './address.ts';
-import { history } from './data.ts';
+import { history, states } from './data.ts';
+import { Legend } from './legend.tsx';
 import { nights, rows, type ShownRow } from './shown.ts';
 import { cellText, rowHref } from './summary.tsx';
-import { dayOf, rowName, STATE_WORDS } from './words.ts';
+import { batchName, dayOf, rowName, STATE_WORDS } from './words.ts';
 
 /** Rows that are drawn at once; others follow when somebody asks for them. */
 const ROWS_AT_ONCE = 60;
@@ -32,8 +33,9 @@ export function Board() {
   const isOne = filter.value.scenario !== '' && all.length === 1;
   return (
     <section aria-labelledby="scenarios">
-      <h2 id="scenarios">{isOne ? 'Nights' : 'Scenarios'}</h2>
-      {all.length === 0 && <p class="lead">Nothing here is like that.</p>}
+      <h2 id="scenarios">{isOne ? 'Batches' : 'Scenarios'}</h2>
+      {all.length === 0 && <p class="lead">No scenario matches the filters.</p>}
+      {all.length > 0 && <BoardLegend />}
       {all.length > 0 && (
         <div class={`board ${isOne ? 'one' : ''}`} onKeyDown={moveInBoard}>
           {columns.length > 2 && <Days columns={columns} />}
@@ -52,10 +54,19 @@ export function Board() {
             shownRows.value += 200;
           }}
         >
-          {countText(all.length - shownRows.value, 'other row')}
+          Show more ({countText(all.length - shownRows.value, 'row')} hidden)
         </button>
       )}
     </section>
+  );
+}
+
+function BoardLegend() {
+  const items = states.value.map((state) => [`part ${state}`, STATE_WORDS[state]] as const);
+  return (
+    <Legend items={[...items, ['absent', 'Not in this batch']]}>
+      Each bar is one batch of runs, with the newest on the right.
+    </Legend>
   );
 }
 
@@ -103,7 +114,7 @@ function BoardRow({ row, columns }: BoardRowProps) {
         <span class={`badge ${newest.state}`}>{STATE_WORDS[newest.state]}</span>
         {cellText(newest)}
         {newest.night !== nights.value.at(-1) && (
-          <span class="dim"> On {dayOf(newest.night)}.</span>
+          <span class="dim"> Last result: {batchName(newest.night)}.</span>
         )}
       </p>
     </li>
@@ -130,7 +141,7 @@ function Tile({ cell, row, isFirstStop }: TileProps) {
     const word = STATE_WORDS[state].toLowerCase();
     return runs.length + notRun.length === 1 ? word : `${String(n)} ${word}`;
   });
-  const said = `${dayOf(night)}: ${words.join(', ')}`;
+  const said = `${batchName(night)}: ${words.join(', ')}`;
   return (
     <a
       class="cell"

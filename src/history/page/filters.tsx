@@ -1,6 +1,6 @@
 import { EVERYTHING, filter, hrefOf, NO_PARAMETERS, show, showMeanwhile } from './address.ts';
 import { history, states } from './data.ts';
-import { dayOf, STATE_WORDS } from './words.ts';
+import { batchName, STATE_WORDS } from './words.ts';
 
 const RANGES = [7, 30, 100];
 
@@ -15,15 +15,15 @@ export function Filters() {
   return (
     <form
       class="filters"
-      aria-label="What is shown"
+      aria-label="Filters"
       onSubmit={(event) => {
         event.preventDefault();
       }}
     >
       <input
         type="search"
-        aria-label="Text"
-        placeholder="Search names and answers"
+        aria-label="Search"
+        placeholder="Search names and results"
         value={asked.text}
         onInput={(event) => {
           showMeanwhile({ text: event.currentTarget.value });
@@ -43,7 +43,7 @@ export function Filters() {
           value={asked.variant}
           options={[
             ['', 'Any parameters'],
-            [NO_PARAMETERS, 'None set'],
+            [NO_PARAMETERS, 'Default parameters'],
             ...variants.map((name) => [name, name] as const),
           ]}
           onChoice={(variant) => {
@@ -55,18 +55,18 @@ export function Filters() {
         name="Time"
         value={asked.night === '' ? String(asked.last) : asked.night}
         options={[
-          ['0', 'All nights'],
-          ['1', 'The newest night'],
+          ['0', 'All batches'],
+          ['1', 'Latest batch'],
           ...RANGES.filter((last) => last < nights.length).map(
-            (last) => [String(last), `The last ${String(last)} nights`] as const,
+            (last) => [String(last), `Last ${String(last)} batches`] as const,
           ),
-          ...(chosen < 0 ? [] : [[asked.night, `The night of ${dayOf(chosen)}`] as const]),
+          ...(chosen < 0 ? [] : [[asked.night, `Batch of ${batchName(chosen)}`] as const]),
         ]}
         onChoice={(last) => {
           show({ last: Number(last), night: '' });
         }}
       />
-      <span class="states" role="group" aria-label="Outcome">
+      <span class="states" role="group" aria-label="Result">
         {states.value.map((state) => {
           const isOn = asked.states.includes(state);
           const others = asked.states.filter((one) => one !== state);
@@ -87,7 +87,7 @@ export function Filters() {
       </span>
       {hrefOf(asked) !== hrefOf(EVERYTHING) && (
         <a class="reset" href="#">
-          Show all
+          Clear filters
         </a>
       )}
     </form>

@@ -2,22 +2,33 @@ import { signal, type Signal } from '@preact/signals';
 import { countText, listText } from '../../check/words.ts';
 import { measureText } from '../../report/figures.ts';
 import type { TrendChange } from '../trends.ts';
-import { changeText } from '../what-changed.ts';
+import { changeText, inputLabel } from '../what-changed.ts';
 import { filter } from './address.ts';
 import { history } from './data.ts';
+import { Legend } from './legend.tsx';
 import { nights, rows, type ShownRow } from './shown.ts';
 import { rowHref } from './summary.tsx';
 import { Spread, TrendPicture } from './trend-picture.tsx';
+import { TrendTable } from './trend-table.tsx';
 import { found, keyOf, trendsOf, type MeasureTrend } from './trends-shown.ts';
-import { dayOf, rowName } from './words.ts';
+import { batchName, rowName } from './words.ts';
 
 /** Sets of parameters whose figures are drawn at once. */
 const ROWS_AT_ONCE = 3;
 const shownRows: Signal<number> = signal(ROWS_AT_ONCE);
 
-const EXPLANATION =
-  'The line is the median of each night, the band its runs from the least to the most. A mark is where another level begins, ' +
-  'with what else was new then.';
+function TrendLegend() {
+  return (
+    <Legend
+      items={[
+        ['median', 'Median of each batch'],
+        ['band', 'Lowest to highest value'],
+        ['step', 'Step change'],
+        ['dots', 'Runs of the latest batch'],
+      ]}
+    />
+  );
+}
 
 /** How the figures of a scenario went; of all of them, those that took another level lately. */
 export function Measures() {
@@ -27,7 +38,7 @@ export function Measures() {
   return (
     <section aria-labelledby="measures">
       <h2 id="measures">Measures</h2>
-      <p class="lead">{EXPLANATION}</p>
+      <TrendLegend />
       {own.slice(0, shownRows.value).map((row) => (
         <RowMeasures key={row.index} row={row} isNamed={own.length > 1} />
       ))}
@@ -39,7 +50,7 @@ export function Measures() {
             shownRows.value += ROWS_AT_ONCE;
           }}
         >
-          {countText(own.length - shownRows.value, 'other set', 'other sets')} of parameters
+          Show more ({countText(own.length - shownRows.value, 'parameter combination')} hidden)
         </button>
       )}
     </section>
@@ -65,8 +76,8 @@ function Moved() {
   if (last.size === 0) return null;
   return (
     <section aria-labelledby="moved">
-      <h2 id="moved">Figures at another level</h2>
-      <p class="lead">{EXPLANATION}</p>
+      <h2 id="moved">Measures that changed recently</h2>
+      <TrendLegend />
       <ul class="measures">
         {[...last.values()].slice(0, MOST_MOVED).map(({ trend }) => (
           <Measure key={keyOf(trend)} trend={trend} isNamed />
@@ -74,7 +85,8 @@ function Moved() {
       </ul>
       {last.size > MOST_MOVED && (
         <p class="hint">
-          {countText(last.size - MOST_MOVED, 'other')}: choose a scenario to see its own.
+          {countText(last.size - MOST_MOVED, 'more measure')} changed. Choose a scenario to see all
+          of its measures.
         </p>
       )}
     </section>
@@ -102,15 +114,15 @@ function RowMeasures({ row, isNamed }: { readonly row: ShownRow; readonly isName
       )}
       {still.length > 0 && (
         <p class="hint">
-          The same in every run:{' '}
+          Same value in every run:{' '}
           {listText(
-            still.map(({ name, unit, points }) => `${name} ${figure(points[0]?.median, unit)}`),
+            still.map(({ name, unit, points }) => `${name} = ${figure(points[0]?.median, unit)}`),
           )}
           .
         </p>
       )}
       {unknown.length > 0 && (
-        <p class="hint">Without a known number: {listText(unknown.map(({ name }) => name))}.</p>
+        <p class="hint">No numeric value: {listText(unknown.map(({ name }) => name))}.</p>
       )}
     </>
   );
@@ -132,7 +144,7 @@ const MOST_CHANGES = 3;
 function Measure({ trend, isNamed = false }: MeasureProps) {
   const { row, name, unit, points } = trend;
   const changes = found.value.get(keyOf(trend))?.changes ?? [];
-  const newest = points.at(-1);
+  const [previous, newest] = [points.at(-2), points.at(-1)];
   if (newest === undefined) return null;
   const marked = changes.map((change, i) => ({ change, mark: i + 1 }));
   return (
@@ -146,15 +158,21 @@ function Measure({ trend, isNamed = false }: MeasureProps) {
         {name}
       </h3>
       <p class="figures">
-        <strong>{figure(newest.median, unit)}</strong>
+        <strong>
+          <span class="dim">latest </span>
+          {figure(newest.median, unit)}
+        </strong>
         {newest.min !== newest.max && (
           <span class="dim">
             {figure(newest.min, unit)} to {figure(newest.max, unit)}
           </span>
         )}
+        {previous !== undefined && (
+          <span class="dim previous">previous {figure(previous.median, unit)}</span>
+        )}
       </p>
-      <Spread point={newest} points={points} />
       <TrendPicture trend={trend} changes={changes} />
+      <Spread point={newest} points={points} />
       {marked.length > 0 && (
         <ol class="changes">
           {marked
@@ -162,23 +180,24 @@ function Measure({ trend, isNamed = false }: MeasureProps) {
             .reverse()
             .map(({ change, mark }) => (
               <li key={mark}>
-                <span class="mark-number">{mark}</span> {dayOf(points[change.index]?.night ?? -1)}:{' '}
-                {figure(change.from, unit)} → {figure(change.to, unit)}. {changedText(change.what)}
+                <span class="mark-number">{mark}</span>{' '}
+                {batchName(points[change.index]?.night ?? -1)}: {figure(change.from, unit)} →{' '}
+                {figure(change.to, unit)}. {changedText(change.what)}
               </li>
             ))}
         </ol>
       )}
+      {points.length > 1 && <TrendTable trend={trend} />}
     </li>
   );
 }
 
 function changedText({ changes, unknown }: TrendChange['what']): string {
-  const isNotKnown = unknown.length > 0 ? `not known: ${listText(unknown)}` : '';
-  if (changes.length === 0) {
-    return isNotKnown === ''
-      ? 'Nothing that chaos knows of was another.'
-      : `Of what was another ${isNotKnown}.`;
-  }
-  const said = `Another then: ${listText(changes.map(changeText))}`;
-  return `${said}${isNotKnown === '' ? '' : `; ${isNotKnown}`}.`;
+  const changed =
+    changes.length === 0
+      ? 'No recorded input changed at that time.'
+      : `Changed at the same time: ${listText(changes.map(changeText))}.`;
+  return unknown.length === 0
+    ? changed
+    : `${changed} Not recorded: ${listText(unknown.map(inputLabel))}.`;
 }

@@ -1,11 +1,11 @@
-import { countText, listText } from '../../check/words.ts';
+import { countText, listText, sentence } from '../../check/words.ts';
 import { newsOf, stateOf, type Cell, type News, type NewsKind } from '../board.ts';
 import { headlineOf } from '../headline.ts';
 import type { PageRun, Row } from '../packed.ts';
 import { filter, hrefOf, NO_PARAMETERS } from './address.ts';
 import { board, history, latest, runs as allRuns } from './data.ts';
 import { nights, rows } from './shown.ts';
-import { dayOf, momentOf, rowName, sentence, STATE_WORDS } from './words.ts';
+import { batchName, momentOf, rowName, STATE_WORDS } from './words.ts';
 
 /** What somebody wants to know first: of a night, or of the scenario that was chosen. */
 export function Summary() {
@@ -34,7 +34,7 @@ function NightSummary() {
         <div class="hero-in">
           <Brand />
           <h1>No runs</h1>
-          {filter.value.night !== '' && <p class="when">There is no such night.</p>}
+          {filter.value.night !== '' && <p class="when">The batch in the URL does not exist.</p>}
         </div>
       </header>
     );
@@ -79,7 +79,7 @@ function NightSummary() {
 }
 
 const KINDS: readonly (readonly [NewsKind, string])[] = [
-  ['new', 'New'],
+  ['new', 'New failures'],
   ['still', 'Still failing'],
   ['unknown', 'Inconclusive'],
   ['fixed', 'Fixed'],
@@ -116,7 +116,7 @@ function NewsList({ title, news }: { readonly title: string; readonly news: read
         {news.slice(0, MOST_NEWS).map((one) => (
           <NewsItem key={one.cell.row} news={one} />
         ))}
-        {more > 0 && <li class="dim">and {countText(more, 'other')}</li>}
+        {more > 0 && <li class="dim">and {more} more</li>}
       </ul>
     </section>
   );
@@ -131,10 +131,10 @@ function NewsItem({ news: { kind, cell, since } }: { readonly news: News }) {
         {rowName(row)}
       </a>{' '}
       <span class="says">
-        {kind === 'fixed' ? `failed last on ${dayOf(since)}. ` : ''}
+        {kind === 'fixed' ? `Last failed on ${batchName(since)}. ` : ''}
         {cellText(cell)}
       </span>{' '}
-      {kind === 'still' && <span class="dim">Since {dayOf(since)}. </span>}
+      {kind === 'still' && <span class="dim">Failing since {batchName(since)}. </span>}
       <CellLinks cell={cell} />
     </li>
   );
@@ -149,9 +149,9 @@ export function rowHref({ scenario, variant: [first = NO_PARAMETERS] }: Row): st
 /** What a night says of a row: of the gravest run, and how many are like it. */
 export function cellText({ state, runs, notRun }: Cell): string {
   const [first] = runs;
-  if (state === 'not-run' || first === undefined) return notRun[0] ?? '';
+  if (state === 'not-run' || first === undefined) return sentence(notRun[0] ?? '');
   const same = runs.filter((run) => stateOf(run) === state).length;
-  const share = state !== 'pass' && runs.length > 1 ? `${String(same)} of ${String(runs.length)} seeds. ` : ''; // prettier-ignore
+  const share = state !== 'pass' && runs.length > 1 ? `${String(same)} of ${String(runs.length)} seeds: ` : ''; // prettier-ignore
   return share + runText(first);
 }
 
@@ -189,14 +189,12 @@ function Unrepeatable({ runs }: { readonly runs: readonly PageRun[] }) {
   const names = [...new Set(found.map(scenarioOf))];
   return (
     <section class="fault-of-ours" aria-label="Not repeatable">
-      <h2>Not repeatable: a fault of chaos</h2>
+      <h2>Not repeatable</h2>
       <p>
-        {countText(found.length, 'run')} of {listText(names)} went another way than an earlier one
-        with the same seed, scenario and build (<RunLinks runs={found} />
-        ). That is nothing that you did, and no result of your network: <code>
-          chaos replay
-        </code>{' '}
-        says where they part.
+        {countText(found.length, 'run')} of {listText(names)} differed from an earlier run with the
+        same seed, scenario and build (<RunLinks runs={found} />
+        ). This is a bug in chaos, not a problem in your scenario or network. Run{' '}
+        <code>chaos replay</code> to find the first difference.
       </p>
     </section>
   );
@@ -218,7 +216,7 @@ function ScenarioSummary({ name }: { readonly name: string }) {
         </div>
         {about !== '' && <p class="about">{about}</p>}
         {newest === undefined ? (
-          <p class="when">No run of it is shown.</p>
+          <p class="when">No run of this scenario matches the filters.</p>
         ) : (
           <>
             <p class="verdict">{cellText(newest)}</p>

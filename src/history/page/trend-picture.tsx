@@ -1,19 +1,28 @@
 import { measureText } from '../../report/figures.ts';
+import { axisTicks } from '../trend-axis.ts';
 import type { TrendChange, TrendPoint } from '../trends.ts';
 import type { MeasureTrend } from './trends-shown.ts';
-import { dayOf } from './words.ts';
+import { batchName } from './words.ts';
 
 const WIDTH = 600;
-const HEIGHT = 56;
-const EDGE = 5;
+const HEIGHT = 88;
+const EDGE = 8;
+/** With more batches than this, the dots would merge into a line. */
+const MAX_DOTS = 40;
 
-/** Figure to height: the picture has what there is, and nothing around it. */
-function heightOf(points: readonly TrendPoint[]): (value: number) => number {
-  const least = Math.min(...points.map(({ min }) => min));
-  const most = Math.max(...points.map(({ max }) => max));
-  const range = most - least;
-  if (range === 0) return () => HEIGHT / 2;
-  return (value) => HEIGHT - EDGE - ((value - least) / range) * (HEIGHT - 2 * EDGE);
+interface Axis {
+  readonly ticks: readonly number[];
+  readonly y: (value: number) => number;
+}
+
+function axisOf(points: readonly TrendPoint[]): Axis {
+  const ticks = axisTicks(
+    Math.min(...points.map(({ min }) => min)),
+    Math.max(...points.map(({ max }) => max)),
+  );
+  const [low = 0, high = 0] = [ticks[0], ticks.at(-1)];
+  const share = (value: number): number => (high === low ? 0.5 : (value - low) / (high - low));
+  return { ticks, y: (value) => HEIGHT - EDGE - share(value) * (HEIGHT - 2 * EDGE) };
 }
 
 interface TrendPictureProps {
@@ -24,51 +33,75 @@ interface TrendPictureProps {
 /** A measure from night to night. */
 export function TrendPicture({ trend, changes }: TrendPictureProps) {
   const { name, unit, points } = trend;
-  if (points.length < 2) return <p class="trend dim">One night so far.</p>;
-  const y = heightOf(points);
+  if (points.length < 2) return <p class="no-trend dim">A trend needs at least two batches.</p>;
+  const { ticks, y } = axisOf(points);
   const x = (i: number): number => EDGE + (i / (points.length - 1)) * (WIDTH - 2 * EDGE);
   const at = (i: number, value: number): string => `${x(i).toFixed(1)},${y(value).toFixed(1)}`;
   const upper = points.map(({ max }, i) => at(i, max));
   const lower = points.map(({ min }, i) => at(i, min)).reverse();
   const figure = (value: number | undefined): string => measureText({ value: value ?? null, unit });
+  const pointText = (point: TrendPoint | undefined): string =>
+    `${figure(point?.median)} on ${batchName(point?.night ?? -1)}`;
   const [first, last] = [points[0], points.at(-1)];
-  const label = `${name}: ${figure(first?.median)} on ${dayOf(first?.night ?? -1)}, ${figure(last?.median)} on ${dayOf(last?.night ?? -1)}`;
   return (
-    <div class="trend">
-      <svg
-        viewBox={`0 0 ${String(WIDTH)} ${String(HEIGHT)}`}
-        preserveAspectRatio="none"
-        role="img"
-        aria-label={label}
-      >
-        <polygon class="band" points={[...upper, ...lower].join(' ')} />
-        {changes.map(({ index }) => (
-          <line
-            key={index}
-            class="change"
-            x1={x(index - 0.5)}
-            x2={x(index - 0.5)}
-            y1={0}
-            y2={HEIGHT}
-          />
-        ))}
-        <polyline class="median" points={points.map(({ median }, i) => at(i, median)).join(' ')} />
-      </svg>
-      <div class="marks" aria-hidden="true">
-        {changes.map(({ index }, i) => (
-          <span
-            key={index}
-            class="mark-number"
-            style={{ left: `${((x(index - 0.5) / WIDTH) * 100).toFixed(2)}%` }}
-          >
-            {i + 1}
+    <div class="chart">
+      <div class="y-axis" aria-hidden="true">
+        {ticks.map((tick) => (
+          <span key={tick} style={{ top: `${y(tick).toFixed(1)}px` }}>
+            {figure(tick)}
           </span>
         ))}
       </div>
-      <p class="range" aria-hidden="true">
-        <span>{dayOf(first?.night ?? -1)}</span>
-        <span>{dayOf(last?.night ?? -1)}</span>
-      </p>
+      <div class="trend">
+        <svg
+          viewBox={`0 0 ${String(WIDTH)} ${String(HEIGHT)}`}
+          height={HEIGHT}
+          preserveAspectRatio="none"
+          role="img"
+          aria-label={`${name}: ${pointText(first)}, ${pointText(last)}`}
+        >
+          {ticks.map((tick) => (
+            <line key={tick} class="grid" x1={0} x2={WIDTH} y1={y(tick)} y2={y(tick)} />
+          ))}
+          <polygon class="band" points={[...upper, ...lower].join(' ')} />
+          {changes.map(({ index }) => (
+            <line
+              key={index}
+              class="change"
+              x1={x(index - 0.5)}
+              x2={x(index - 0.5)}
+              y1={0}
+              y2={HEIGHT}
+            />
+          ))}
+          <polyline
+            class="median"
+            points={points.map(({ median }, i) => at(i, median)).join(' ')}
+          />
+          {points.length <= MAX_DOTS &&
+            points.map((point, i) => (
+              // A line of length 0 with round caps stays a circle when the chart is stretched.
+              <path key={point.night} class="dot" d={`M${at(i, point.median)}h0`}>
+                <title>{pointText(point)}</title>
+              </path>
+            ))}
+        </svg>
+        <div class="marks" aria-hidden="true">
+          {changes.map(({ index }, i) => (
+            <span
+              key={index}
+              class="mark-number"
+              style={{ left: `${((x(index - 0.5) / WIDTH) * 100).toFixed(2)}%` }}
+            >
+              {i + 1}
+            </span>
+          ))}
+        </div>
+        <p class="range" aria-hidden="true">
+          <span>{batchName(first?.night ?? -1)}</span>
+          <span>{batchName(last?.night ?? -1)}</span>
+        </p>
+      </div>
     </div>
   );
 }
@@ -80,7 +113,7 @@ interface SpreadProps {
 
 /** Each seed of a night as a dot, on the scale of the trend beside it. */
 export function Spread({ point, points }: SpreadProps) {
-  const y = heightOf(points);
+  const { y } = axisOf(points);
   const [width, middle] = [26, 13];
   return (
     <svg class="spread" width={width} height={HEIGHT} aria-hidden="true">

@@ -4,7 +4,7 @@ import { history } from './data.ts';
 
 export const STATE_WORDS: Readonly<Record<State, string>> = {
   fail: 'Fail',
-  'not-clean': 'Not clean',
+  'not-clean': 'Cleanup failed',
   'not-repeatable': 'Not repeatable',
   'not-run': 'Could not run',
   unfinished: 'Unfinished',
@@ -31,6 +31,14 @@ export function dayOf(night: number): string {
   return said(DAY, history.value.nights[night]);
 }
 
+/** The day of a batch. The time is added if a neighboring batch is on the same day. */
+export function batchName(night: number): string {
+  const { nights } = history.value;
+  const day = dayOf(night);
+  const isShared = [night - 1, night + 1].some((other) => other in nights && dayOf(other) === day);
+  return isShared ? said(SHORT_MOMENT, nights[night]) : day;
+}
+
 /** 'Monday, 21 December 2026 at 02:00' */
 export function momentOf(night: number): string {
   return said(MOMENT, history.value.nights[night]);
@@ -44,11 +52,5 @@ export function shortMoment(ms: number): string {
 /** A date that was changed by hand is none, and no reason to show nothing. */
 function said(format: Intl.DateTimeFormat, at: string | number | undefined): string {
   const date = new Date(at ?? NaN);
-  return Number.isNaN(date.getTime()) ? 'at a time that is not known' : format.format(date);
-}
-
-/** The first letter as a sentence has it. */
-export function sentence(text: string): string {
-  if (text === '') return '';
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?…]$/u.test(text) ? '' : '.'}`;
+  return Number.isNaN(date.getTime()) ? 'unknown date' : format.format(date);
 }

@@ -2,16 +2,16 @@ import type { AttachedLab, Topology } from '../../lab/topology.ts';
 
 /** What acting in the nodes of a lab that runs already cannot give, whatever the lab. */
 const LIMITS: readonly string[] = [
-  "faults of links act where frames leave a node: its own tools see our rules (table chaos) and, while a fault needs one, our queue in front of the interface's",
-  'frames that wait in that queue hold their sender back; with TCP offload on, up to 64 kB that a node sends at once count as one frame',
-  'each node changes by itself: a fault of many links is not one transaction; delay, jitter and rate are read back, not measured from frames',
+  "link faults are applied where packets leave a node, so tools in the node see the nftables table 'chaos' and, while a fault needs it, an extra qdisc on the interface",
+  'packets that wait in this qdisc slow down their sender; with TCP offload enabled, up to 64 kB sent at once count as one packet',
+  'nodes are changed one by one, so a fault on several links is not atomic; delay, jitter and rate are read back from the qdisc, not measured from packets',
 ];
 
 /** What a person should know before faults are put into a lab that goes on afterwards; nothing of one of our own. */
 export function attachedLines({ attached }: Pick<Topology, 'attached'>): readonly string[] {
   if (attached === undefined) return [];
   return [
-    `lab ${attached.lab} runs already: nothing is deployed or destroyed, and what faults do is undone`,
+    `lab ${attached.lab} is already running: chaos does not deploy or destroy it, and removes all faults afterwards`,
     ...LIMITS,
     ...limitLines(attached),
   ];
@@ -22,7 +22,9 @@ function limitLines({ limits }: AttachedLab): readonly string[] {
   const ends = new Map<string, string[]>();
   for (const { end, bars, why } of limits) {
     const what =
-      bars === 'all' ? `no fault there: ${why}` : `no delay, jitter or rate there: ${why}`;
+      bars === 'all'
+        ? `faults are not supported: ${why}`
+        : `delay, jitter and rate are not supported: ${why}`;
     ends.set(what, [...(ends.get(what) ?? []), end]);
   }
   return [...ends].map(([what, names]) => `${names.join(', ')}: ${what}`);

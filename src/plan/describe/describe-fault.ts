@@ -34,7 +34,7 @@ function slowerLinkText(
   );
   if (slower === undefined) return '';
   const value = formatQuantity({ dimension: 'bit-rate', value: slower.rateBitPerSec });
-  return ` (${slower.id} itself has ${value}: vars.chaos.rate in the lab)`;
+  return ` (${slower.id} is already limited to ${value} by vars.chaos.rate in the lab)`;
 }
 
 function pickedText({ picked = [] }: PlannedFault): string {

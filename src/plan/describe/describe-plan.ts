@@ -32,7 +32,7 @@ export function planLines(plan: Plan, kinds: Kinds = allKinds): readonly string[
     ]),
     ...row('ready', [readyText(plan)]),
     ...row('timeline', plan.steps.length === 0 ? ['no faults'] : stepLines(plan.steps, kinds)),
-    ...row('radius', radiusLines(blastRadius(plan.steps, topology, kinds), topology)),
+    ...row('impact', radiusLines(blastRadius(plan.steps, topology, kinds), topology)),
     ...row('recovery', [recoveryText(plan)]),
     ...row('settled', [conditionsText(plan.settled)]),
     ...row('measure', measureLines(plan)),
@@ -40,7 +40,7 @@ export function planLines(plan: Plan, kinds: Kinds = allKinds): readonly string[
       'expect',
       plan.checks.map(
         (check) =>
-          `${check.name}: ${checkText(check)}${check.known === null ? '' : ` (known: ${check.known})`}`,
+          `${check.name}: ${checkText(check)}${check.known === null ? '' : ` (expected failure: ${check.known})`}`,
       ),
     ),
     ...row('time', [timeText(plan)]),
@@ -97,18 +97,18 @@ function triggerText({ starts, ends, guard }: PlannedStep): readonly string[] {
     const { conditions, holdNs, armed, atMostNs } = starts;
     const hold = holdNs > 0 ? ` for ${length(holdNs)}` : '';
     lines.push(
-      `triggered when this holds${hold}: ${conditionsText(conditions)}; not before ${windowEdgeText(armed, length)}, and within ${length(atMostNs)} of it`,
+      `starts when this is true${hold}: ${conditionsText(conditions)}; checked from ${windowEdgeText(armed, length)} for at most ${length(atMostNs)}`,
     );
   }
   if (ends?.type === 'condition') {
     const hold = ends.holdNs > 0 ? ` for ${length(ends.holdNs)}` : '';
-    lines.push(`ends when this holds${hold}: ${conditionsText(ends.conditions)}`);
+    lines.push(`ends when this is true${hold}: ${conditionsText(ends.conditions)}`);
   }
   if (guard !== undefined) {
     const hold = guard.holdNs > 0 ? ` for ${length(guard.holdNs)}` : '';
-    const then = guard.then === 'heal' ? 'ends it' : 'stops the timeline';
+    const then = guard.then === 'heal' ? 'ends the step' : 'stops the timeline';
     lines.push(
-      `guard ${guard.name} ${then} when this holds${hold}: ${conditionsText(guard.conditions)}`,
+      `guard ${guard.name} ${then} when this is true${hold}: ${conditionsText(guard.conditions)}`,
     );
   }
   if (ends?.type === 'edge') lines.push(`ends at ${windowEdgeText(ends, length)}`);
@@ -123,12 +123,12 @@ function flapText({ startNs, endNs, active }: PlannedStep): readonly string[] {
   if (lengths.length > 0 && least !== most) {
     const all = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
     return [
-      `flapping: ${plural(active.length, 'time')}, on for ${length(rough(least))} to ${length(rough(most))}, ${length(rough(all))} in all`,
+      `flapping: ${plural(active.length, 'time')}, on for ${length(rough(least))} to ${length(rough(most))}, ${length(rough(all))} in total`,
     ];
   }
   const on = length(first.toNs - first.fromNs);
   const off = second === undefined ? '' : `, ${length(second.fromNs - first.toNs)} off`;
-  return [`flapping: ${plural(active.length, 'time')} ${on} on${off}`];
+  return [`flapping: ${plural(active.length, 'time')}, ${on} on${off}`];
 }
 
 /** To the millisecond. */
@@ -139,13 +139,13 @@ function rough(ns: number): number {
 function readyText({ ready }: Plan): string {
   if (ready.that.length === 0) return 'when the lab is up';
   const hold = ready.holdNs > 0 ? ` for ${length(ready.holdNs)}` : '';
-  return `t = 0 when this has held${hold}, within ${length(ready.withinNs)}: ${conditionsText(ready.that)}`;
+  return `t = 0 when this is true${hold} (timeout ${length(ready.withinNs)}): ${conditionsText(ready.that)}`;
 }
 
 function recoveryText({ recovery }: Plan): string {
   if (recovery.type === 'time') return length(recovery.forNs);
   const hold = recovery.holdNs > 0 ? ` for ${length(recovery.holdNs)}` : '';
-  return `until this has held${hold}, at most ${length(recovery.atMostNs)}: ${conditionsText(recovery.conditions)}`;
+  return `until this is true${hold} (timeout ${length(recovery.atMostNs)}): ${conditionsText(recovery.conditions)}`;
 }
 
 function checkText(check: PlannedCheck): string {
@@ -154,18 +154,18 @@ function checkText(check: PlannedCheck): string {
       const { longestNs, totalNs, episodes } = check.budget;
       const budget = [
         ...(longestNs === undefined ? [] : [`${length(longestNs)} at a time`]),
-        ...(totalNs === undefined ? [] : [`${length(totalNs)} in all`]),
+        ...(totalNs === undefined ? [] : [`${length(totalNs)} in total`]),
         ...(episodes === undefined ? [] : [plural(episodes, 'episode')]),
       ];
-      const but = budget.length === 0 ? '' : ` but for at most ${budget.join(', ')}`;
+      const but = budget.length === 0 ? '' : ` (may be false for ${budget.join(', ')})`;
       return `always ${check.text}, during ${check.during.text}${but}`;
     }
     case 'never':
       return `never ${check.text}, during ${check.during.text}`;
     case 'back':
-      return `${check.text} again within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}, until the next fault begins or ends`;
+      return `${check.text} recovers within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}, and stays true until the next fault starts or ends`;
     case 'eventually': {
-      const hold = check.holdNs > 0 ? ` and for ${length(check.holdNs)}` : '';
+      const hold = check.holdNs > 0 ? `, and stays true for ${length(check.holdNs)}` : '';
       return `${check.text} within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}${hold}`;
     }
     case 'that':
@@ -177,8 +177,8 @@ function checkText(check: PlannedCheck): string {
 
 /** What is known before the start; how long that takes on the wall depends on the kernel and its clock. */
 function timeText({ ready, longestNs, wallLimitNs }: Plan): string {
-  const limit = wallLimitNs === null ? '' : `; stopped after ${length(wallLimitNs)} of wall time`;
-  return `lab time at most ${length(longestNs)} after ready, and at most ${length(ready.withinNs)} before${limit}`;
+  const limit = wallLimitNs === null ? '' : `; stopped after ${length(wallLimitNs)} of real time`;
+  return `at most ${length(ready.withinNs)} of lab time until ready, then at most ${length(longestNs)}${limit}`;
 }
 
 function conditionsText(conditions: readonly PlannedCondition[]): string {

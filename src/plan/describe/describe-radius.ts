@@ -1,5 +1,5 @@
 import type { Topology } from '../../lab/topology.ts';
-import { EFFECTS, type BlastRadius, type ReachedDirection } from './blast-radius.ts';
+import { EFFECTS, type BlastRadius, type Effect, type ReachedDirection } from './blast-radius.ts';
 import type { Severed } from './reachability.ts';
 import { arrow } from './describe-fault.ts';
 
@@ -8,16 +8,23 @@ const MOST_NAMES = 6;
 const MOST_LINKS = 6;
 const MOST_SEVERED = 4;
 
+const EFFECT_WORDS: Readonly<Record<Effect, string>> = {
+  cut: 'cut',
+  impaired: 'impaired',
+  'sent into': 'packets injected',
+  joined: 'joined to another link',
+};
+
 /** How far the faults reach, as lines for people; none without faults. */
 export function radiusLines(radius: BlastRadius, topology: Topology): readonly string[] {
   const { directions, nodes, atOnce, worst } = radius;
   if (directions.length === 0 && nodes.length === 0) return [];
   const links = new Set(directions.map(({ link }) => link));
-  const wires = `${String(links.size)} of ${String(topology.links.length)} links, ${String(directions.length)} of their ${String(2 * topology.links.length)} directions`;
+  const wires = `faults affect ${String(links.size)} of ${String(topology.links.length)} links (${String(directions.length)} of ${String(2 * topology.links.length)} directions)`;
   const inNodes =
     nodes.length === 0
       ? ''
-      : `; acts in ${String(nodes.length)} of ${String(topology.nodes.length)} nodes: ${list(nodes)}`;
+      : ` and ${String(nodes.length)} of ${String(topology.nodes.length)} nodes: ${list(nodes)}`;
   return [
     `${wires}${inNodes}`,
     ...linkLines([...links], directions, topology),
@@ -25,9 +32,9 @@ export function radiusLines(radius: BlastRadius, topology: Topology): readonly s
       ? [`at most ${String(atOnce.length)} steps at once: ${list(atOnce)}`]
       : []),
     ...(worst === null
-      ? ['nobody is cut off from anybody by the wires']
+      ? ['link faults leave the topology connected']
       : severedLines(worst.steps, worst.severed)),
-    'control path: none of these wires; chaos speaks with the lab through a pipe',
+    'faults cannot cut chaos off from the lab: its control path is a pipe, not a link',
   ];
 }
 
@@ -46,12 +53,14 @@ function linkLines(
     return `${id}: ${each.map((way) => `${arrow(link, way)} ${whatText(way)}`).join('; ')}`;
   });
   const rest = links.length - MOST_LINKS;
-  return rest > 0 ? [...lines, `and ${String(rest)} more links`] : lines;
+  return rest > 0 ? [...lines, moreText(rest, 'link')] : lines;
 }
 
 /** 'cut (flapping, deaf), impaired (bursts)' would need them apart: 'cut, impaired (bursts, flapping, deaf)' */
 function whatText({ effects, steps }: ReachedDirection): string {
-  return `${EFFECTS.filter((effect) => effects.includes(effect)).join(', ')} (${list(steps)})`;
+  return `${EFFECTS.filter((effect) => effects.includes(effect))
+    .map((effect) => EFFECT_WORDS[effect])
+    .join(', ')} (${list(steps)})`;
 }
 
 function severedLines(steps: readonly string[], severed: readonly Severed[]): readonly string[] {
@@ -59,15 +68,19 @@ function severedLines(steps: readonly string[], severed: readonly Severed[]): re
     .slice(0, MOST_SEVERED)
     .map(({ from, to, bothWays }) =>
       bothWays
-        ? `${list(from)} | ${list(to)}: cut from each other`
-        : `${list(from)} → ${list(to)}: no way there`,
+        ? `${list(from)} | ${list(to)}: cut off from each other`
+        : `${list(from)} → ${list(to)}: unreachable in this direction`,
     );
   const rest = severed.length - MOST_SEVERED;
   return [
-    `at worst, in ${list(steps)}:`,
+    `worst case, during ${list(steps)}:`,
     ...lines.map((line) => `  ${line}`),
-    ...(rest > 0 ? [`  and ${String(rest)} more groups`] : []),
+    ...(rest > 0 ? [`  ${moreText(rest, 'group')}`] : []),
   ];
+}
+
+function moreText(count: number, noun: string): string {
+  return `and ${String(count)} more ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function list(names: readonly string[]): string {

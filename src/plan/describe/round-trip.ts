@@ -27,8 +27,8 @@ export function roundTrips(step: PlannedStep, kinds: Kinds): readonly string[] {
   }
   return [...ways].map(([link, directions]) => {
     const both = [...directions.values()].reduce(join);
-    const one = directions.size === 1 ? ' (hit one way only)' : '';
-    return `a round trip over ${link}: ${describe(both)}${one}`;
+    const one = directions.size === 1 ? ' (only one direction is affected)' : '';
+    return `round trip over ${link}: ${describe(both)}${one}`;
   });
 }
 
@@ -78,10 +78,10 @@ function describe({ delayNs, jitterNs, lossRatio }: Way): string {
     formatQuantity({ dimension: 'duration', value: Math.round(ns / 1e5) * 1e5 });
   const parts: string[] = [];
   if (delayNs > 0) parts.push(`+${ms(delayNs)}${jitterNs > 0 ? ` ±${ms(jitterNs)}` : ''}`);
-  if (lossRatio >= 1) parts.push('never answered');
+  if (lossRatio >= 1) parts.push('100% lost');
   else if (lossRatio > 0) {
     const value = Number(lossRatio.toPrecision(3));
-    parts.push(`${formatQuantity({ dimension: 'ratio', value })} unanswered`);
+    parts.push(`${formatQuantity({ dimension: 'ratio', value })} lost`);
   }
   return parts.join(', ');
 }

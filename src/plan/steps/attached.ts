@@ -10,9 +10,9 @@ import type { PlanContext } from '../plan-context.ts';
 /** Why a want of a wire cannot be had where both ends of a link are the nodes' own. */
 const BARRED: Readonly<Partial<Record<WireWant['kind'], string>>> = {
   carrier:
-    'takes the carrier of a node from outside, and both ends of this link are nodes (admin-down takes it down inside)',
-  send: 'puts frames on the wire, and here only a node could send them',
-  join: 'joins wires, and here no wire passes through us',
+    'is not supported: chaos cannot remove the carrier from outside a node, because this link connects two nodes directly (use admin-down instead)',
+  send: 'is not supported: chaos cannot inject packets into the links of an existing lab',
+  join: 'is not supported: chaos cannot join the links of an existing lab',
 };
 
 /** Where a run on a lab that runs already happens. */
@@ -52,7 +52,7 @@ function refusals(
       ...endpoints.map((end) => end.split(':')[0]),
     ])
     .filter((node) => !lab.attached.nodes.some((each) => each.name === node))
-    .map((node) => `acts in '${String(node)}', which is no container`);
+    .map((node) => `cannot be applied to '${String(node)}', which is not a container`);
   const directions = targets.flatMap((target) => target.directions);
   const wants = directions.flatMap((at) => kind.wants?.(fault.params, at, name) ?? []);
   return [
@@ -75,6 +75,6 @@ function limitOf(
   );
   if (limit === undefined) return undefined;
   return limit.bars === 'queue'
-    ? `needs a queueing discipline where ${link.id} leaves ${end}: ${limit.why}`
-    : `acts on ${link.id}: ${limit.why}`;
+    ? `needs a qdisc on ${end} (link ${link.id}): ${limit.why}`
+    : `cannot be applied to link ${link.id}: ${limit.why}`;
 }

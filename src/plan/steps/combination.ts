@@ -72,7 +72,7 @@ function say(
       ? `the faults of step '${last.id}'`
       : `steps ${others.join(', ')} and '${last.id}'`;
   const why = refusalOf(part) ?? '';
-  problems.addAt(last.position, `${which} cannot be in force together: ${why}`);
+  problems.addAt(last.position, `${which} cannot be active at the same time: ${why}`);
 }
 
 /** What the faults of a step want of netem, and of rules that could do it as well. */

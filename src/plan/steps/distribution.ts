@@ -21,7 +21,7 @@ interface Named {
 }
 
 const positive = ([first = 0]: readonly number[]): string | undefined =>
-  first > 0 ? undefined : 'it has no length';
+  first > 0 ? undefined : 'the duration must be above 0s';
 
 /** By the names that they have in expressions. */
 const distributions: Readonly<Record<string, Named>> = {
@@ -33,9 +33,11 @@ const distributions: Readonly<Record<string, Named>> = {
   },
   uniform: {
     takes: ['duration', 'duration'],
-    example: 'uniform(1s, 3s): the shortest and the longest',
+    example: 'uniform(1s, 3s): the minimum and the maximum',
     refuse: ([from = 0, to = 0]) =>
-      from >= 0 && to > from ? undefined : 'the second has to be longer than the first',
+      from >= 0 && to > from
+        ? undefined
+        : 'the minimum must be 0s or more, and the maximum must be above it',
     draw: ([from = 0, to = 0], random) => from + uniform(random) * (to - from),
   },
   normal: {
@@ -46,9 +48,13 @@ const distributions: Readonly<Record<string, Named>> = {
   },
   pareto: {
     takes: ['duration', 'number'],
-    example: 'pareto(1s, 1.5): the shortest and the shape',
+    example: 'pareto(1s, 1.5): the minimum and the shape',
     refuse: ([shortest = 0, shape = 0]) =>
-      shortest <= 0 ? 'it has no length' : shape > 1 ? undefined : 'the mean is infinite',
+      shortest <= 0
+        ? 'the duration must be above 0s'
+        : shape > 1
+          ? undefined
+          : 'the shape must be above 1, or the mean is infinite',
     draw: ([shortest = 0, shape = 1], random) => shortest / (1 - uniform(random)) ** (1 / shape),
   },
 };
@@ -71,13 +77,15 @@ export function distributionAt(
     const named = Object.hasOwn(distributions, name) ? distributions[name] : undefined;
     if (named === undefined) {
       const examples = Object.values(distributions).map(({ example }) => example.split(':')[0]);
-      throw new ExpressionError(0, `there is no distribution '${name}'`, {
+      throw new ExpressionError(0, `unknown distribution '${name}'`, {
         expected: examples.join(', '),
       });
     }
     const texts = inside.split(',');
     if (texts.length !== named.takes.length) {
-      throw new ExpressionError(0, `'${text}' is not complete`, { expected: named.example });
+      throw new ExpressionError(0, `'${text}' has the wrong number of arguments`, {
+        expected: named.example,
+      });
     }
     const values = named.takes.map((type, i) => valueOf(context, texts[i] ?? '', type));
     const refusal = named.refuse(values);
@@ -91,5 +99,5 @@ function valueOf({ params }: PlanContext, text: string, type: Argument): number 
   if (type === 'duration') return durationOf(parseExpression(text), params);
   const value = foldParams(parseExpression(text), params);
   if (typeof value === 'object' && value.dimension === 'count') return value.value;
-  throw new ExpressionError(0, `'${text.trim()}' is no plain number`);
+  throw new ExpressionError(0, `'${text.trim()}' is not a number without a unit`);
 }

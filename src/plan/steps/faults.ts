@@ -58,11 +58,13 @@ function readFault(
   const path = [...parent, name];
   if (kind === undefined) {
     const known = [...Object.keys(kinds.faults), ...alsoKnown];
-    addUnknownKey(problems, path, known, 'faults are listed by: chaos list faults');
+    addUnknownKey(problems, path, known, "run 'chaos list faults' to see all faults");
     return undefined;
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    problems.add(path, `'${name}' needs its target and parameters`, { expected: kind.example });
+    problems.add(path, `'${name}' needs a map with its target and parameters`, {
+      expected: kind.example,
+    });
     return undefined;
   }
   const before = problems.count;
@@ -144,7 +146,7 @@ function readNamed(
       return undefined;
     }
     problems.add(at, error.message, {
-      hint: error.hint ?? 'its place is relative to the scenario',
+      hint: error.hint ?? 'the path is relative to the scenario file',
     });
     return undefined;
   }

@@ -29,14 +29,20 @@ export function activeOf(
   const off = lengthOf(context, [...at, 'off'], step.flap.off);
   if (on === undefined || off === undefined) return undefined;
   if (typeof on === 'number' && on >= endNs - startNs) {
-    context.problems.add([...at, 'on'], `it would not flap: the step ends before the first 'off'`);
+    context.problems.add(
+      [...at, 'on'],
+      `the fault would not flap: the step ends before the first 'off' period`,
+    );
     return undefined;
   }
   const random = randomStream(context.seed, 'flap', id);
   const spans: FaultSpan[] = [];
   for (let fromNs = startNs; fromNs < endNs;) {
     if (2 * spans.length > MAX_EDGES) {
-      context.problems.add(at, `that is more than ${String(MAX_EDGES)} changes in one window`);
+      context.problems.add(
+        at,
+        `the fault would flap too often: a step can have at most ${String(MAX_EDGES)} changes`,
+      );
       return undefined;
     }
     const toNs = fromNs + drawn(on, random);

@@ -23,7 +23,7 @@ export function repetitionsOf(
   const n = problems.attempt([...path, 'times'], () => countOf(times, params));
   if (n === undefined || everyNs === undefined) return [];
   if (everyNs < first.endNs - first.startNs) {
-    problems.add([...path, 'every'], `step '${id}' would begin again before it has ended`);
+    problems.add([...path, 'every'], `step '${id}' would start again before it has ended`);
     return [];
   }
   return Array.from({ length: n }, (_, i) => repetition(first, i, i * everyNs));
@@ -63,7 +63,7 @@ function countOf(times: string, params: Params): number {
   const count = foldParams(parseExpression(times), params);
   const n = typeof count === 'object' && count.dimension === 'count' ? count.value : NaN;
   if (Number.isInteger(n) && n >= 1 && n <= MAX_REPETITIONS) return n;
-  throw new ExpressionError(0, `'${times}' is not how often something is done`, {
+  throw new ExpressionError(0, `'${times}' is not a valid number of repetitions`, {
     expected: `a whole number from 1 to ${String(MAX_REPETITIONS)}`,
   });
 }

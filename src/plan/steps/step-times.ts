@@ -125,8 +125,8 @@ class StepClock {
     if (at === undefined) return undefined;
     if (typeof at === 'object') return { type: 'edge', ...at };
     if (at >= 0) return at;
-    this.#context.problems.add([...path, key], 'that is before ready', {
-      expected: 'a moment from 0s on',
+    this.#context.problems.add([...path, key], 'this time is before the lab is ready', {
+      expected: 'a time of 0s or later',
     });
     return undefined;
   }
@@ -194,17 +194,25 @@ class StepClock {
     if (value.of === 'ready') return value.offsetNs;
     const edge = value.type === 'edge' ? value.edge : bare;
     if (edge === undefined) {
-      throw new ExpressionError(text.indexOf(value.of), `which edge of '${value.of}'?`, {
-        expected: `${value.of}.start or ${value.of}.end`,
-      });
+      throw new ExpressionError(
+        text.indexOf(value.of),
+        `specify the start or the end of '${value.of}'`,
+        {
+          expected: `${value.of}.start or ${value.of}.end`,
+        },
+      );
     }
     const window = this.#spanOf(value.of);
     if (window === undefined) return undefined;
     if (window.starts !== undefined || (edge === 'end' && window.ends !== undefined)) {
       if (value.offsetNs < 0) {
-        throw new ExpressionError(0, `only the run knows when '${value.of}' comes to its ${edge}`, {
-          expected: `${value.of}.${edge}, or a time after it`,
-        });
+        throw new ExpressionError(
+          0,
+          `cannot use a time before the ${edge} of '${value.of}', which is not known in advance`,
+          {
+            expected: `${value.of}.${edge}, or a time after it`,
+          },
+        );
       }
       const { start, end } = window.edges;
       return { of: edge === 'start' ? start : end, edge, offsetNs: value.offsetNs };

@@ -50,8 +50,8 @@ export function stepsOf(context: WatchedContext): readonly PlannedStep[] {
 }
 
 function actText({ node, argv, rc }: PlannedAct): string {
-  const expected = rc === 0 ? '' : `, expecting ${String(rc)}`;
-  return `act as ${node}: ${argv.join(' ')}${expected}`;
+  const expected = rc === 0 ? '' : `, expecting exit code ${String(rc)}`;
+  return `run on ${node}: ${argv.join(' ')}${expected}`;
 }
 
 /** Those whose start only the run knows come last, in the order in which they can come at the latest. */
@@ -73,7 +73,7 @@ function isTooLong(
   for (const { kind, params } of faults) {
     const longest = kinds.faults[kind]?.longest?.(params);
     if (longest === undefined || lasts <= longest.ns) continue;
-    problems.add([...path, 'id'], `${kind} would be in force for ${show(lasts)}`, {
+    problems.add([...path, 'id'], `${kind} would be active for ${show(lasts)}, which is too long`, {
       expected: `at most ${show(longest.ns)}`,
       hint: longest.hint(show(lasts)),
     });

@@ -26,9 +26,9 @@ export function findEnd(
   const names = (second === undefined ? ends : ofNode).map(({ end }) => endpointName(end));
   const expected = oneOf(names);
   if (second === undefined) {
-    problems.add(path, `there is no end '${text}'`, { near: nearName(text, names), expected });
+    problems.add(path, `unknown link end '${text}'`, { near: nearName(text, names), expected });
   } else {
-    const message = `'${text}' is ambiguous: it has ${String(ofNode.length)} ends`;
+    const message = `'${text}' is ambiguous: the node has ${String(ofNode.length)} link ends`;
     problems.add(path, message, { expected });
   }
   return undefined;
@@ -49,7 +49,7 @@ export function towards(
   const [atA, atB] = [nodes.includes(link.a.node), nodes.includes(link.b.node)];
   if (atA !== atB) return direction(atA ? 'b>a' : 'a>b');
   if (atA) {
-    problems.add(path, `both ends of ${link.id} are in '${text}': which way is that?`, {
+    problems.add(path, `the direction is ambiguous: both ends of ${link.id} are in '${text}'`, {
       expected: `${link.a.node} or ${link.b.node}`,
     });
     return undefined;
@@ -58,9 +58,13 @@ export function towards(
   const behindA = nodes.every((node) => sideA?.has(node) === true && sideB?.has(node) !== true);
   const behindB = nodes.every((node) => sideB?.has(node) === true && sideA?.has(node) !== true);
   if (behindA || behindB) return direction(behindA ? 'b>a' : 'a>b');
-  problems.add(path, `'${text}' is not on one side of ${link.id}`, {
-    expected: `${link.a.node} or ${link.b.node}`,
-  });
+  problems.add(
+    path,
+    `the direction is ambiguous: '${text}' is not on exactly one side of ${link.id}`,
+    {
+      expected: `${link.a.node} or ${link.b.node}`,
+    },
+  );
   return undefined;
 }
 

@@ -46,10 +46,7 @@ export function targetOf(
   const chance = picked.length === 0 ? {} : { picked };
   const [key, second] = now;
   if (second !== undefined) {
-    context.problems.addKey(
-      [...path, second],
-      "a fault has one target that a signal names ('now')",
-    );
+    context.problems.addKey([...path, second], "a fault can use 'now' for only one of its targets");
     return undefined;
   }
   if (key !== undefined) {
@@ -70,8 +67,8 @@ function pick(
 ): PickedTarget | undefined {
   const [other] = Object.keys(others);
   if (other !== undefined) {
-    problems.addKey([...path, other], `'${other}' does not belong here`, {
-      expected: 'pick and of',
+    problems.addKey([...path, other], `'${other}' cannot be used with 'pick'`, {
+      expected: "only the keys 'pick' and 'of'",
     });
     return undefined;
   }
@@ -79,13 +76,15 @@ function pick(
   if (names === undefined && typeof of === 'string') return undefined;
   const isList = Array.isArray(names) && names.every((name) => typeof name === 'string');
   if (!isList) {
-    problems.add([...path, 'of'], 'it does not say of what', { expected: 'a list, or a group' });
+    problems.add([...path, 'of'], "'pick' needs 'of' with the names to pick from", {
+      expected: 'a list, or a group',
+    });
     return undefined;
   }
   const n = typeof wanted === 'number' ? wanted : countOf(wanted);
   if (n === undefined || !Number.isInteger(n) || n < 1 || n > names.length) {
     const expected = `a whole number from 1 to ${String(names.length)}`;
-    problems.add([...path, 'pick'], 'that many cannot be picked', { expected });
+    problems.add([...path, 'pick'], 'cannot pick this number of targets', { expected });
     return undefined;
   }
   const left = names.map((_, index) => index);
@@ -115,7 +114,7 @@ function liveTarget(
   const { now, ...others } = written[key] as Readonly<Record<string, unknown>>;
   const [other] = Object.keys(others);
   if (other !== undefined || typeof now !== 'string') {
-    const message = "'now' goes alone, with the name of a signal";
+    const message = "'now' takes the name of a signal and cannot be combined with other keys";
     context.problems.add([...path, key], message, { expected: '{now: gw.master}' });
     return undefined;
   }
@@ -130,7 +129,7 @@ function liveTarget(
     choices[value] = found;
   }
   if (Object.keys(choices).length > 0) return { key, signal: signal.path, choices };
-  context.problems.add(at, `'${signal.path}' never names a node or a port of the lab`, {
+  context.problems.add(at, `no value of '${signal.path}' is a node or a port in the lab`, {
     expected: 'a signal such as gw.master, or tree.sw3.root-port',
   });
   return undefined;
@@ -141,7 +140,7 @@ function signalOf(context: WatchedContext, text: string): KnownSignal {
   const { expression, type } = checkExpression(parseExpression(text), context);
   const signal = expression.type === 'signal' ? context.signals.get(expression.path) : undefined;
   if (signal !== undefined && type === 'state') return signal;
-  throw new ExpressionError(expression.offset, `'${text}' names nothing`, {
+  throw new ExpressionError(expression.offset, `'${text}' cannot be used as a target`, {
     expected: 'a signal whose value is the name of a node or a port, such as gw.master',
   });
 }

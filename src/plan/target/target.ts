@@ -21,11 +21,11 @@ interface TargetText {
 const oneOrList = z.union([z.string(), z.array(z.string()).min(1)]);
 
 const targetText = {
-  link: 'both ends, both ways: the name of a link, leaf1~spine1, or an endpoint of it; or a list',
-  end: 'one end: an endpoint such as leaf1:eth1; or a list',
-  node: 'a node, a group or a selector, or a list; for what acts on wires: every end of these nodes',
-  toward: 'one way: toward a node, a group or an end',
-  direction: 'with end: what comes in to its node, or what goes out',
+  link: 'a link, in both directions: its name, leaf1~spine1, or one of its endpoints; or a list of links',
+  end: 'one end of a link, such as leaf1:eth1; or a list of ends',
+  node: 'a node, a group, a selector, or a list of these; a link fault affects all link ends of these nodes',
+  toward: "with 'link': only the direction toward this node, group or link end",
+  direction: "with 'end': only the packets that the node receives (in) or sends (out)",
 } as const;
 
 /** Where a fault acts, as written: the same keys for every kind. */
@@ -38,11 +38,13 @@ const targetSchema: z.ZodType<TargetText> = z.strictObject({
 });
 
 const live = z
-  .strictObject({ now: z.string().describe('a signal whose value names a node or a port') })
-  .describe('what the signal names when the fault is injected');
+  .strictObject({
+    now: z.string().describe('a signal whose value is the name of a node or a port'),
+  })
+  .describe('the node or port that the signal reports when the fault is injected');
 const picked = z
   .strictObject({ pick: z.union([z.int().min(1), z.string()]), of: oneOrList })
-  .describe('so many of these, by the seed');
+  .describe("a random choice of 'pick' names from 'of', determined by the seed");
 
 /** The same with what is decided later or by chance (live-target.ts): what may be written. */
 export const writtenTargetSchema: z.ZodType = z.strictObject({
@@ -88,16 +90,16 @@ export function resolveTarget(
   }
   if (text.link === undefined && text.end === undefined) {
     const expected = "a target such as link: dci, or end: 'leaf1:eth1'";
-    problems.add(path, `'${kind.name}' does not say where it acts`, { expected });
+    problems.add(path, `'${kind.name}' has no target`, { expected });
     return undefined;
   }
   if (text.direction !== undefined && text.end === undefined) {
-    const hint = "'toward' gives a direction to a link";
-    problems.addKey([...path, 'direction'], "'direction' goes with 'end' only", { hint });
+    const hint = "use 'toward' to choose a direction of a link";
+    problems.addKey([...path, 'direction'], "'direction' can only be used with 'end'", { hint });
     return undefined;
   }
   if (text.direction !== undefined && text.toward !== undefined) {
-    problems.addKey([...path, 'toward'], "'direction' and 'toward' both give the direction");
+    problems.addKey([...path, 'toward'], "'direction' and 'toward' cannot be used together");
     return undefined;
   }
   return text.end === undefined ? linksTarget(reading) : endsTarget(reading);
@@ -110,12 +112,14 @@ function nodesTarget(
 ): FaultTarget | undefined {
   for (const key of ['link', 'end', 'toward', 'direction'] as const) {
     if (text[key] === undefined) continue;
-    problems.addKey([...path, key], `'${kind.name}' acts on nodes`, { expected: 'node: r1' });
+    problems.addKey([...path, key], `'${kind.name}' is a node fault and does not take '${key}'`, {
+      expected: 'node: r1',
+    });
     return undefined;
   }
   if (text.node === undefined) {
     const expected = 'a target such as node: r1, or a group of nodes';
-    problems.add(path, `'${kind.name}' does not say where it acts`, { expected });
+    problems.add(path, `'${kind.name}' has no target`, { expected });
     return undefined;
   }
   const nodes = groups.findAll(text.node, problems, [...path, 'node']);
@@ -130,7 +134,7 @@ function endsOfNodes({ context, path, kind, text }: Reading): readonly string[] 
   const { topology, problems, groups } = context;
   for (const key of ['link', 'end', 'toward'] as const) {
     if (text[key] === undefined) continue;
-    const hint = `'node' means all ends of the node; leave one of the two out`;
+    const hint = `'node' already selects all link ends of the node; remove one of the two keys`;
     problems.addKey([...path, key], `'${kind.name}' has both 'node' and '${key}'`, { hint });
     return undefined;
   }
@@ -138,7 +142,7 @@ function endsOfNodes({ context, path, kind, text }: Reading): readonly string[] 
   if (nodes === undefined) return undefined;
   const ends = topology.links.flatMap(({ a, b }) => [a, b]).filter(({ node }) => nodes.has(node));
   if (ends.length > 0) return ends.map(endpointName);
-  problems.addKey([...path, 'node'], `'${asList(text.node).join(', ')}' has no link`);
+  problems.addKey([...path, 'node'], `'${asList(text.node).join(', ')}' has no links`);
   return undefined;
 }
 
@@ -163,8 +167,8 @@ function endsTarget(reading: Reading): FaultTarget | undefined {
   const { context, path, kind, params, text } = reading;
   const { topology, problems } = context;
   if (text.toward !== undefined) {
-    const hint = "with 'end', write direction: in or out; with 'link', toward";
-    problems.addKey([...path, 'toward'], "'toward' goes with 'link' only", { hint });
+    const hint = "with 'end', use 'direction: in' or 'direction: out'";
+    problems.addKey([...path, 'toward'], "'toward' can only be used with 'link'", { hint });
     return undefined;
   }
   const within = text.link === undefined ? topology.links : linksOf(reading);
@@ -208,8 +212,10 @@ function refusesDirection(
   key: 'toward' | 'direction',
 ): boolean {
   if (kind.acts === 'wire' && !wantsCarrier(kind, params)) return false;
-  const hint = "for one side only, name its end: end: 'leaf1:eth1'";
-  problems.addKey([...path, key], `'${kind.name}' acts on ends and has no direction`, { hint });
+  const hint = "to affect only one side, name that end, for example end: 'leaf1:eth1'";
+  problems.addKey([...path, key], `'${kind.name}' affects link ends and has no direction`, {
+    hint,
+  });
   return true;
 }
 

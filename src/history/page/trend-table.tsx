@@ -1,0 +1,46 @@
+import { useSignal } from '@preact/signals';
+import { measureText } from '../../report/figures.ts';
+import type { MeasureTrend } from './trends-shown.ts';
+import { batchName } from './words.ts';
+
+const COLUMNS = ['Median', 'Lowest', 'Highest', 'Runs'];
+
+/** The values of a trend chart, newest first. The rows are created only when the table is opened. */
+export function TrendTable({ trend: { unit, points } }: { readonly trend: MeasureTrend }) {
+  const isOpen = useSignal(false);
+  return (
+    <details
+      class="values"
+      onToggle={(event) => {
+        isOpen.value = event.currentTarget.open;
+      }}
+    >
+      <summary>Values of {points.length} batches</summary>
+      {isOpen.value && (
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">Batch</th>
+              {COLUMNS.map((name) => (
+                <th key={name} scope="col">
+                  {name}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {points.toReversed().map(({ night, median, min, max, values }) => (
+              <tr key={night}>
+                <th scope="row">{batchName(night)}</th>
+                {[median, min, max].map((value, i) => (
+                  <td key={i}>{measureText({ value, unit })}</td>
+                ))}
+                <td>{values.length}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </details>
+  );
+}

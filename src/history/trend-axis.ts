@@ -1,0 +1,14 @@
+/** The axis spans at least this share of the values, so that tiny variations look flat and the labels differ. */
+const MIN_SPAN = 0.05;
+const MAX_TICKS = 4;
+
+/** Evenly spaced round values, in ascending order, that include the range from `min` to `max`. */
+export function axisTicks(min: number, max: number): readonly number[] {
+  const span = Math.max(max - min, MIN_SPAN * Math.max(Math.abs(min), Math.abs(max)));
+  if (min === max || !Number.isFinite(span)) return [min];
+  const power = 10 ** Math.floor(Math.log10(span / 2));
+  const steps = [1, 2, 5, 10, 20].map((factor) => factor * power);
+  const countOf = (step: number): number => Math.ceil(max / step) - Math.floor(min / step) + 1;
+  const step = steps.find((one) => countOf(one) <= MAX_TICKS) ?? span;
+  return Array.from({ length: countOf(step) }, (_, i) => (Math.floor(min / step) + i) * step);
+}
