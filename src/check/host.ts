@@ -49,7 +49,7 @@ export function judgeHost(source: HostSource): HostAxis {
     }
   }
   if (run.clock === 'real') {
-    const sends = `${countText(lateCount, 'probe packet was', 'probe packets were')} sent late, by up to ${textOfNs(lateMaxMs * 1e6)}`;
+    const sends = `${countText(lateCount, 'packet was', 'packets were')} sent late, by up to ${textOfNs(lateMaxMs * 1e6)}`;
     const edge = latestEdge(run, events);
     const all = [...late, { ms: lateMaxMs, text: sends }, ...(edge === undefined ? [] : [edge])];
     const problem = latenessProblem(all, checks);

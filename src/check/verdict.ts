@@ -78,8 +78,7 @@ export function outcomeOf({
     return { outcome: 'not-clean', reason: `cleanup failed, left behind: ${listText(clean.left)}` };
   }
   if (host.outcome === 'spoiled') {
-    const who = host.byLab ? 'the lab overloaded the host' : 'the host was too slow';
-    return { outcome: 'inconclusive', reason: `${who}: ${host.problems[0] ?? ''}` };
+    return { outcome: 'inconclusive', reason: hostReason(host) };
   }
   if (unknown.axes.has('log')) {
     return { outcome: 'inconclusive', reason: `it is not known ${unknown.text}` };
@@ -87,7 +86,7 @@ export function outcomeOf({
   if (dose.outcome === 'not-delivered') {
     return {
       outcome: 'inconclusive',
-      reason: `the fault did not have the configured effect: ${dose.problems[0] ?? ''}`,
+      reason: doseReason(dose),
     };
   }
   if (verdict.outcome !== 'pass') {
@@ -98,6 +97,23 @@ export function outcomeOf({
   const open = notCounted ?? (unknown.text === '' ? '' : `it is not known ${unknown.text}`);
   if (open !== '') return { outcome: 'inconclusive', reason: `${verdict.reason}, but ${open}` };
   return { outcome: 'pass', reason: verdict.reason + unfeltText(dose) };
+}
+
+/** Host problems that have nothing to do with its speed. */
+const NOT_SLOWNESS = /^(?:out of memory|the run was killed|the system clock)/u;
+
+function hostReason({ problems: [problem = ''], byLab }: HostAxis): string {
+  if (NOT_SLOWNESS.test(problem)) return problem;
+  return `${byLab ? 'the lab overloaded the host' : 'the host was too slow'}: ${problem}`;
+}
+
+/** Problems from interference.ts, which are not about a fault. */
+const INTERFERENCE = /^(?:guard|action) '/u;
+
+function doseReason({ problems: [problem = ''] }: DoseAxis): string {
+  return INTERFERENCE.test(problem)
+    ? `the timeline did not run as planned: ${problem}`
+    : `the fault did not have the configured effect: ${problem}`;
 }
 
 /** Steps that were in force, and that nobody can have felt: of a wire that nobody used, or used for less than was left of it. */
@@ -152,7 +168,7 @@ function notCompleted({ reason, message, hasEnd, ready }: RunTimes): string {
 }
 
 function passReason(checks: readonly CheckResult[]): string {
-  if (checks.length === 0) return 'the scenario has no checks, so nothing was evaluated';
+  if (checks.length === 0) return 'the scenario has no checks';
   const known = checks.filter((check) => check.outcome === 'known');
   const total = countText(checks.length, 'check');
   if (known.length === 0) return checks.length === 1 ? `${total} passed` : `all ${total} passed`;

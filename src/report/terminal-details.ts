@@ -185,7 +185,7 @@ function doseLines(report: Report): string[] {
 
 function lateLines({ host }: Report): string[] {
   if (host.outcome !== 'valid' || host.lateCount === 0) return [];
-  const count = countText(host.lateCount, 'probe packet was', 'probe packets were');
+  const count = countText(host.lateCount, 'packet was', 'packets were');
   return [`host: ${count} sent late, by up to ${String(host.lateMaxMs)} ms`];
 }
 

@@ -43,10 +43,10 @@ function answerText({ answer, causes, trials }: Finding, plan: Plan): string {
   switch (answer) {
     case 'needed':
       return areSeveral
-        ? `The failure is caused by ${named} together: the check passes if any one of them is removed.`
-        : `The failure is caused by ${named}: the check passes without it.`;
+        ? `The failure is caused by steps ${named} together: the check passes if any one of them is removed.`
+        : `The failure is caused by step ${named}: the check passes without it.`;
     case 'sufficient':
-      return `${areSeveral ? `Each of ${named}` : `Step ${named}`} is enough to cause the failure, but removing a single step does not prevent it. The check passes without any step.`;
+      return `${areSeveral ? `Each of the steps ${named}` : `Step ${named}`} is enough to cause the failure, but removing a single step does not prevent it. The check passes without any step.`;
     case 'combined':
       return 'The failure is caused by a combination of steps. No single step causes it, and removing a single step does not prevent it.';
     case 'no-fault':

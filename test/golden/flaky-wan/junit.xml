@@ -13,43 +13,43 @@
       <property name="report" value="report.html"/>
     </properties>
     <testcase classname="flaky-wan" name="run" file="scenarios/flaky-wan.yml" time="13.790">
-      <system-out>dual master stays within budget: gw.masters &lt;= 1 did not hold for 5.74 s in 7 episodes, longest 2.39 s, where at most 5 episodes were allowed (and 1 more check failed)
+      <system-out>Failed: "dual master stays within budget". gw.masters &lt;= 1 was false for 5.74 s in 7 episodes, longest 2.39 s (limit 5 episodes). 1 more check failed
 run: 20261121-093000-flaky-wan-1
 report: report.html</system-out>
     </testcase>
     <testcase classname="flaky-wan" name="dual master stays within budget" file="scenarios/flaky-wan.yml" time="0.000">
-      <failure type="fail" message="gw.masters &lt;= 1 did not hold for 5.74 s in 7 episodes, longest 2.39 s">gw.masters &lt;= 1 did not hold for 5.74 s in 7 episodes, longest 2.39 s
-expected: always gw.masters &lt;= 1 during bursts + 10s, but for at most 4 s at a time, 20 s in all and 5 times
-observed: gw.masters &lt;= 1 did not hold for 5.74 s in 7 episodes, longest 2.39 s
+      <failure type="fail" message="Failed: &quot;dual master stays within budget&quot;. gw.masters &lt;= 1 was false for 5.74 s in 7 episodes, longest 2.39 s (limit 5 episodes).">Failed: "dual master stays within budget". gw.masters &lt;= 1 was false for 5.74 s in 7 episodes, longest 2.39 s (limit 5 episodes).
+expected: always gw.masters &lt;= 1 during bursts + 10s; may be false for at most 4 s per episode, 20 s in total and 5 episodes
+observed: gw.masters &lt;= 1 was false for 5.74 s in 7 episodes, longest 2.39 s
 margin: -2 episodes
 when: 31.94 s .. 32.33 s, 44.94 s .. 45.33 s, 100.94 s .. 101.33 s, 188.94 s .. 189.33 s, 193.94 s .. 194.33 s, 212.94 s .. 214.33 s, 257.94 s .. 260.33 s
 
-what happened:
+chain of events:
  20.000 s  step bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms
-223.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, by 224.3 s
-255.310 s  gw: 5 adverts of 10.0.0.2 for group 51 were lost or held up in a row on dci toward sw-b, by 259.3 s
-257.939 s  gw: fw-b took the address of group 51
+223.310 s  gw: 2 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost or delayed on dci toward sw-b, until 224.3 s
+255.310 s  gw: 5 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost or delayed on dci toward sw-b, until 259.3 s
+257.939 s  gw: fw-b became master for VRID 51
 257.939 s  the violation begins: gw.masters = 2
-260.330 s  gw: fw-b no longer held the address of group 51
+260.330 s  gw: fw-b released the virtual address for VRID 51
 260.330 s  the violation ends: gw.masters = 1
 
-bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms, in force since 20 s (11.94 s before)
-   30.310 s  frame  sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
-   31.310 s  frame  sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
+bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms, active since 20 s (11.94 s earlier)
+   30.310 s  packet sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
+   31.310 s  packet sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
    31.939 s  ------ the violation begins
    31.939 s  signal gw.masters: 1 -&gt; 2
    31.939 s  signal gw.master: fw-a -&gt; several
    31.939 s  signal gw.holds["fw-b"]: false -&gt; true
-   32.310 s  frame  sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  passed after 20 ms
+   32.310 s  packet sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  delivered after 20 ms
    32.330 s  signal gw.masters: 2 -&gt; 1
    32.330 s  signal gw.master: several -&gt; fw-a
    32.330 s  signal gw.holds["fw-b"]: true -&gt; false
    32.510 s  signal users-a.answered: true -&gt; false
    32.550 s  signal users-a.ok: true -&gt; false
    32.730 s  signal users-a.answered: false -&gt; true
-   33.310 s  frame  sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  passed after 20 ms
+   33.310 s  packet sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  delivered after 20 ms
    33.680 s  signal users-a.ok: false -&gt; true
-   34.310 s  frame  sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  passed after 20 ms
+   34.310 s  packet sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  delivered after 20 ms
 
 run: 20261121-093000-flaky-wan-1
 report: report.html</failure>
@@ -63,34 +63,34 @@ report: report.html</system-out>
 report: report.html</system-out>
     </testcase>
     <testcase classname="flaky-wan" name="the tree never loops" file="scenarios/flaky-wan.yml" time="0.000">
-      <failure type="fail" message="tree.roots &gt; 1 held for 26.2 s in one episode">tree.roots &gt; 1 held for 26.2 s in one episode
+      <failure type="fail" message="Failed: &quot;the tree never loops&quot;. tree.roots &gt; 1 was true for 26.2 s in 1 episode.">Failed: "the tree never loops". tree.roots &gt; 1 was true for 26.2 s in 1 episode.
 expected: never tree.roots &gt; 1 during run
-observed: tree.roots &gt; 1 held for 26.2 s in one episode
+observed: tree.roots &gt; 1 was true for 26.2 s in 1 episode
 when: 450 s .. 476.2 s
 
-what happened:
+chain of events:
 430.000 s  step deaf: black-hole
-430.310 s  gw: 45 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, by 474.3 s
-432.939 s  gw: fw-b took the address of group 51
+430.310 s  gw: 45 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost on dci toward sw-b, until 474.3 s
+432.939 s  gw: fw-b became master for VRID 51
 450.000 s  the violation begins: tree.roots = 2
-475.000 s  step deaf: out of force
-475.330 s  gw: fw-b no longer held the address of group 51
+475.000 s  step deaf: cleared
+475.330 s  gw: fw-b released the virtual address for VRID 51
 476.200 s  the violation ends: tree.roots = 1
 run: 20261121-093000-flaky-wan-1
 report: report.html</failure>
     </testcase>
     <testcase classname="flaky-wan" name="site b is up through the flaps" file="scenarios/flaky-wan.yml" time="0.000">
-      <skipped message="known: probes of site b cross the link">known: probes of site b cross the link</skipped>
+      <skipped message="expected failure: probes of site b cross the link">expected failure: probes of site b cross the link</skipped>
       <system-out>expected: always users-b.ok during flapping
-observed: users-b.ok did not hold for 29.3 s in 10 episodes, longest 2.93 s
+observed: users-b.ok was false for 29.3 s in 10 episodes, longest 2.93 s
 when: 340.02 s .. 342.95 s, 346.02 s .. 348.95 s, 352.02 s .. 354.95 s, 358.02 s .. 360.95 s, 364.02 s .. 366.95 s, 370.02 s .. 372.95 s, 376.02 s .. 378.95 s, 382.02 s .. 384.95 s, 388.02 s .. 390.95 s, 394.02 s .. 396.95 s
-note: known: probes of site b cross the link
+note: expected failure: probes of site b cross the link
 
-what happened:
+chain of events:
 340.000 s  step flapping: black-hole, 2s of every 6s
 340.020 s  the violation begins: users-b.ok = false
-340.310 s  gw: 2 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, by 341.3 s
-342.000 s  step flapping: out of force
+340.310 s  gw: 2 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost on dci toward sw-b, until 341.3 s
+342.000 s  step flapping: cleared
 342.950 s  the violation ends: users-b.ok = true
 run: 20261121-093000-flaky-wan-1
 report: report.html</system-out>

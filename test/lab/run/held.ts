@@ -5,7 +5,7 @@ import { countRun } from '../../slow-host.ts';
 function wasHostSlow({ verdict, host }): boolean {
   return (
     host.problems.length === 1 &&
-    /^the host spoiled it: (.* late\b|the engine stood still)/u.test(verdict.reason)
+    /^the host was too slow: (.* late\b|the engine stalled)/u.test(verdict.reason)
   );
 }
 
@@ -18,9 +18,7 @@ export function assertHeld(report, { code, output }): void {
   const { verdict, dose, clean } = report;
   const wasLate = wasHostSlow(report);
   // A late edge makes its step shorter or longer.
-  const problems = dose.problems.filter(
-    (text) => !(wasLate && text.includes(' was in force for ')),
-  );
+  const problems = dose.problems.filter((text) => !(wasLate && text.includes(' was active for ')));
   assert.deepEqual([verdict.checks, problems, clean.outcome], ['pass', [], 'clean'], output);
   assert.notEqual(dose.outcome, 'unknown', output);
   assert.deepEqual([verdict.outcome, code], wasLate ? ['inconclusive', 2] : ['pass', 0], output);

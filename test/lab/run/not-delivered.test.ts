@@ -26,7 +26,10 @@ describe('a run whose faults do not do what is asked of them', function () {
     assert.equal(report.dose.outcome, 'not-delivered');
     const why = /refused: left: ip link set eth9 up: exit code 1: Cannot find device "eth9"/;
     assert.match(report.dose.problems.join('\n'), why);
-    assert.match(run.output, /Not the dose asked for: refused: left: ip link set eth9 up/);
+    assert.match(
+      run.output,
+      /The fault did not have the configured effect: refused: left: ip link set eth9 up/,
+    );
   });
 
   it('says of a fault that met no packet that it met none', () => {

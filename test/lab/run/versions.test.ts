@@ -71,7 +71,7 @@ measure: {blackout: {time: not far.ok, during: cut}}
     const output = execFileSync(process.execPath, argv, { encoding: 'utf8', stdio: 'pipe' });
     const table = readFileSync(join(out, 'table-swept.md'), 'utf8');
     assert.match(table, /^\|  \| frr=8\.4 \| frr=10\.2\.1 \|$/m, output);
-    assert.match(table, /^\| frr that ran \| 8\.4\.\S+ \| 10\.3\S+ \|$/m);
+    assert.match(table, /^\| frr version \| 8\.4\.\S+ \| 10\.3\S+ \|$/m);
     const summary = readFileSync(join(out, 'swept-frr=10.2.1-1', 'summary.md'), 'utf8');
     assert.match(summary, /using frr 10\.3 from Debian trixie instead of 10\.2\.1/);
   });

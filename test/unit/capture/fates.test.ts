@@ -48,7 +48,7 @@ describe('what became of frames', () => {
         undefined,
         undefined,
         'dropped by cut',
-        'not delivered, and no fault was in force here',
+        'not delivered, although no fault was active on this link',
       ],
     );
   });
@@ -87,10 +87,10 @@ describe('what became of frames', () => {
       dose('twice', 'duplicate'),
     ];
     assert.deepEqual(comments(events, ['out 5 s', 'in 210 x', 'out 210 x', 'out 210 x']), [
-      'put here by storm',
+      'injected by storm',
       undefined,
       undefined,
-      'a duplicate made by twice',
+      'duplicated by twice',
     ]);
   });
 
@@ -113,7 +113,7 @@ describe('what became of frames', () => {
       'dropped by bad',
       undefined,
       undefined,
-      'a duplicate made by bad',
+      'duplicated by bad',
     ]);
   });
 

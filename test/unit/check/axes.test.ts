@@ -72,42 +72,42 @@ describe('the outcome, one ordered function of the axes', () => {
   const missed = dosed({ measured: 0, hit: 0 });
 
   const cases: readonly [string, Spec, readonly HostEvent[], RunResult['outcome'], RegExp][] = [
-    ['held', good, calmHost, 'pass', /the one check held/],
-    ['violated', bad, calmHost, 'fail', /x <= 1 did not hold for 1 s in one episode/],
-    ['violated, but the dose was not delivered', { ...missed, ...bad }, calmHost, 'inconclusive', /dose.*30 % asked, 0 % measured/],
-    ['held, but the delay was another one', dosed(read('delay', 20e6, 23e6, 0.5e6)), calmHost, 'inconclusive', /delay 20 ms asked, 23 ms measured/],
-    ['violated, but lab time stood still', bad, [...calmHost, stall], 'inconclusive', /^the lab itself.*mariadbd/],
+    ['held', good, calmHost, 'pass', /1 check passed/],
+    ['violated', bad, calmHost, 'fail', /^Failed: "it"\. x <= 1 was false for 1 s in 1 episode/],
+    ['violated, but the dose was not delivered', { ...missed, ...bad }, calmHost, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
+    ['held, but the delay was another one', dosed(read('delay', 20e6, 23e6, 0.5e6)), calmHost, 'inconclusive', /measured delay 23 ms, configured 20 ms/],
+    ['violated, but lab time stood still', bad, [...calmHost, stall], 'inconclusive', /^the lab overloaded the host.*mariadbd/],
     ['violated, and left dirty', bad, [...calmHost, left], 'not-clean', /veth w1a/],
     ['held, and left dirty', good, [...calmHost, left], 'not-clean', /veth w1a/],
-    ['not known', { signals: {} }, calmHost, 'inconclusive', /never known/],
-    ['late, but far from any limit', good, [...calmHost, late(300)], 'pass', /held/],
-    ['late enough to make an outage', good, [...calmHost, late(1500)], 'inconclusive', /3 sends came late/],
-    ['late in the warp clock means nothing', { ...good, clock: 'warp' }, [...calmHost, late(1500)], 'pass', /held/],
-    ['late by more than a margin', { ...bad, checks: [always('x <= 1', { longest: 1.2 })] }, [...calmHost, late(300)], 'inconclusive', /more than the margin of 'it'/],
-    ['late by more than what broke a check that allows nothing', { signals: { x: [[-1, 1], [30, 2], [30.2, 1]] } }, [...calmHost, late(300)], 'inconclusive', /more than the margin of 'it'/],
-    ['late by less than that', bad, [...calmHost, late(300)], 'fail', /did not hold/],
+    ['not known', { signals: {} }, calmHost, 'inconclusive', /had no value/],
+    ['late, but far from any limit', good, [...calmHost, late(300)], 'pass', /passed/],
+    ['late enough to make an outage', good, [...calmHost, late(1500)], 'inconclusive', /3 packets were sent late/],
+    ['late in the warp clock means nothing', { ...good, clock: 'warp' }, [...calmHost, late(1500)], 'pass', /passed/],
+    ['late by more than a margin', { ...bad, checks: [always('x <= 1', { longest: 1.2 })] }, [...calmHost, late(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['late by more than what broke a check that allows nothing', { signals: { x: [[-1, 1], [30, 2], [30.2, 1]] } }, [...calmHost, late(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['late by less than that', bad, [...calmHost, late(300)], 'fail', /was false/],
     ['killed', good, [...calmHost, { wall: 1, type: 'killed', reason: 'wall limit' }], 'inconclusive', /wall limit/],
     ['interrupted', { ...good, reason: 'interrupted' }, calmHost, 'inconclusive', /interrupted/],
-    ['interrupted after a violation', { ...bad, reason: 'interrupted' }, calmHost, 'fail', /did not hold/],
+    ['interrupted after a violation', { ...bad, reason: 'interrupted' }, calmHost, 'fail', /was false/],
     ['a truncated log', { ...good, reason: 'truncated' }, calmHost, 'inconclusive', /killed/],
-    ['a lab that could not be raised', { ...good, ready: false, reason: 'lab-failed' }, calmHost, 'inconclusive', /could not be brought up/],
-    ['a command of the lab failed', { ...good, more: [failed('ip link add x type gre: exit code 2: no key')] }, calmHost, 'inconclusive', /not what its file says.*r1: ip link add x/],
-    ['a sysctl that the lab asks for is not there', { ...good, more: [failed('net.ipv4.ip_foward = 1: the kernel has no such sysctl', 'sysctl')] }, calmHost, 'inconclusive', /not what its file says: r1: net.ipv4.ip_foward/],
-    ['a sysctl of an image is not there', { ...good, more: [failed('net.ipv6.conf.all.forwarding = 1: none', 'sysctls')] }, calmHost, 'pass', /held/],
-    ['a command of the lab found nothing to take away', { ...good, more: [failed('ip route del default: exit code 2: No such process')] }, calmHost, 'pass', /held/],
+    ['a lab that could not be raised', { ...good, ready: false, reason: 'lab-failed' }, calmHost, 'inconclusive', /could not be started/],
+    ['a command of the lab failed', { ...good, more: [failed('ip link add x type gre: exit code 2: no key')] }, calmHost, 'inconclusive', /does not match its file.*r1: ip link add x/],
+    ['a sysctl that the lab asks for is not there', { ...good, more: [failed('net.ipv4.ip_foward = 1: the kernel has no such sysctl', 'sysctl')] }, calmHost, 'inconclusive', /does not match its file: r1: net.ipv4.ip_foward/],
+    ['a sysctl of an image is not there', { ...good, more: [failed('net.ipv6.conf.all.forwarding = 1: none', 'sysctls')] }, calmHost, 'pass', /passed/],
+    ['a command of the lab found nothing to take away', { ...good, more: [failed('ip route del default: exit code 2: No such process')] }, calmHost, 'pass', /passed/],
     ['a command of the lab failed, and what it says looks like taking away', { ...good, more: [failed('ip route add 10.9.0.0/16 dev eth1: exit code 2: RTNETLINK answers: Network is down')] }, calmHost, 'inconclusive', /r1: ip route add/],
-    ['of several commands one failed', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nError: Nexthop has invalid gateway.\nip route add 10.9.0.0/16 via 10.0.9.1\nCannot find device "eth9"\nip link del eth9')] }, calmHost, 'inconclusive', /says: r1: Error: Nexthop has invalid gateway.; ip route add/],
+    ['of several commands one failed', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nError: Nexthop has invalid gateway.\nip route add 10.9.0.0/16 via 10.0.9.1\nCannot find device "eth9"\nip link del eth9')] }, calmHost, 'inconclusive', /its file: r1: Error: Nexthop has invalid gateway.; ip route add/],
     ['a command took away what is not there, and did not go on', { ...good, more: [failed("sh -c ip link del br0 && ip link add br0 type bridge: exit code 1: Cannot find device \"br0\"")] }, calmHost, 'inconclusive', /sh -c/],
     ['what was to be taken away stays', { ...good, more: [failed('ip link del eth1: exit code 2: RTNETLINK answers: Operation not permitted')] }, calmHost, 'inconclusive', /ip link del/],
-    ['several commands found nothing to do', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nCannot find device "eth9"\nip link set eth9 down')] }, calmHost, 'pass', /held/],
-    ['a daemon goes without a part of its configuration', { ...good, more: [without] }, calmHost, 'inconclusive', /says: r1: keepalived: Disabling/],
-    ['violated where a daemon goes without a part', { ...bad, more: [without] }, calmHost, 'inconclusive', /says: r1: keepalived: Disabling/],
-    ['violated where a command of the lab failed', { ...bad, more: [failed('ip link add x type gre: exit code 2: no key')] }, calmHost, 'inconclusive', /says: r1: ip link add/],
-    ['a daemon says so when it is started again', { ...good, more: [{ ...without, t: S }] }, calmHost, 'pass', /held/],
-    ['a daemon says what it would say anywhere', { ...good, more: [failed('nginx: conflicting server name', 'configuration')] }, calmHost, 'pass', /held/],
-    ['never ready where a daemon goes without a part', { ...good, ready: false, reason: 'never-ready', more: [without] }, calmHost, 'inconclusive', /; the lab is not what its file says: r1: keepalived/],
-    ['nothing expected', { ...good, checks: [] }, calmHost, 'pass', /nothing was expected/],
-    ['a known failure', { ...bad, checks: [always('x <= 1', {}, undefined, 'bug 7')] }, calmHost, 'pass', /only known failures: it/],
+    ['several commands found nothing to do', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nCannot find device "eth9"\nip link set eth9 down')] }, calmHost, 'pass', /passed/],
+    ['a daemon goes without a part of its configuration', { ...good, more: [without] }, calmHost, 'inconclusive', /its file: r1: keepalived: Disabling/],
+    ['violated where a daemon goes without a part', { ...bad, more: [without] }, calmHost, 'inconclusive', /its file: r1: keepalived: Disabling/],
+    ['violated where a command of the lab failed', { ...bad, more: [failed('ip link add x type gre: exit code 2: no key')] }, calmHost, 'inconclusive', /its file: r1: ip link add/],
+    ['a daemon says so when it is started again', { ...good, more: [{ ...without, t: S }] }, calmHost, 'pass', /passed/],
+    ['a daemon says what it would say anywhere', { ...good, more: [failed('nginx: conflicting server name', 'configuration')] }, calmHost, 'pass', /passed/],
+    ['never ready where a daemon goes without a part', { ...good, ready: false, reason: 'never-ready', more: [without] }, calmHost, 'inconclusive', /; the lab does not match its file: r1: keepalived/],
+    ['nothing expected', { ...good, checks: [] }, calmHost, 'pass', /has no checks/],
+    ['a known failure', { ...bad, checks: [always('x <= 1', {}, undefined, 'bug 7')] }, calmHost, 'pass', /^0 of 1 check passed, 1 expected failure: "it"$/],
   ]; // prettier-ignore
 
   for (const [name, spec, host, outcome, reason] of cases) {
@@ -149,7 +149,7 @@ describe('the outcome, one ordered function of the axes', () => {
     assert.equal(result.outcome, 'inconclusive');
     assert.equal(
       result.reason,
-      'the lab never became ready: gw.masters == 1 is false (gw.masters = 2); users.ok is not known (users.ok = not known)',
+      'the lab never became ready: gw.masters == 1 is false (gw.masters = 2); users.ok is unknown',
     );
   });
 
@@ -177,7 +177,10 @@ describe('a step that lasts until something holds', () => {
 
   it('proves nothing where that held when it began, and for no longer than it takes to see', () => {
     assert.equal(until(20).outcome, 'inconclusive');
-    assert.match(until(20).reason, /'cut' lasted 1 s only: x == 1 held already when it began/);
+    assert.match(
+      until(20).reason,
+      /'cut' lasted only 1 s: its end condition x == 1 was already true when it started/,
+    );
     assert.equal(until(20.5).outcome, 'pass');
     assert.equal(until(20, 2).outcome, 'pass');
   });
@@ -188,7 +191,7 @@ describe('a limit that no traffic came to', () => {
     const rate = { quantity: 'rate', asked: 4e6, measured: null, hit: 0 } as const;
     const { outcome, reason } = evaluate(dosed(rate));
     assert.equal(outcome, 'pass');
-    assert.match(reason, /; no traffic came to the limit of 'cut'$/);
+    assert.match(reason, /; traffic stayed below the rate limit in 'cut'$/);
   });
 });
 
@@ -201,7 +204,7 @@ describe('a fault for frames of one class', () => {
   it('has tested nothing where none of them came by', () => {
     const { outcome: found, reason } = outcome({ measured: null, seen: 0, hit: 0 });
     assert.equal(found, 'inconclusive');
-    assert.match(reason, /^the one check held, but 'cut' met none of its frames/);
+    assert.match(reason, /^1 check passed, but no packet matched the filter of step 'cut'/);
     assert.equal(outcome({}).outcome, 'pass');
   });
 
@@ -212,7 +215,7 @@ describe('a fault for frames of one class', () => {
       evaluate({ ...dosed(dose), plan: { steps: [large as PlannedStep] } });
     const { outcome: found, reason } = judged({ ...none, near: 900 });
     assert.equal(found, 'pass');
-    assert.match(reason, /; no frame met 'cut'$/);
+    assert.match(reason, /; no traffic hit the fault in 'cut'$/);
     // nobody had as much to send
     assert.equal(judged({ ...none, near: 0 }).outcome, 'inconclusive');
   });
@@ -220,7 +223,7 @@ describe('a fault for frames of one class', () => {
   it('is said to have been idle where every frame would have done', () => {
     const idle = evaluate(dosed({ measured: null, seen: 0, hit: 0 }));
     assert.equal(idle.outcome, 'pass');
-    assert.match(idle.reason, /; no frame met 'cut'$/);
+    assert.match(idle.reason, /; no traffic hit the fault in 'cut'$/);
   });
 });
 
@@ -369,7 +372,7 @@ describe('faults that act in nodes', () => {
     const what = ['remove lies: nft: Permission denied'];
     const { outcome, reason, clean } = acted({}, { t: 99 * S, type: 'not-undone', what });
     assert.equal(outcome, 'inconclusive');
-    assert.match(reason, /not undone: remove lies/);
+    assert.match(reason, /could not be undone: remove lies/);
     assert.equal(clean.outcome, 'clean');
   });
 
@@ -379,7 +382,7 @@ describe('faults that act in nodes', () => {
   it('what does not come up again is a failed check, whatever else was asked', () => {
     const { outcome, reason, clean, checks } = acted({}, ended);
     assert.equal(outcome, 'fail');
-    assert.match(reason, /^runs again: r1: zebra was started again/);
+    assert.match(reason, /^Failed: "runs again"\. r1: zebra was started again/);
     assert.deepEqual(
       checks.map(({ name, outcome: of }) => [name, of]),
       [['it', 'pass'], ['runs again', 'fail']],

@@ -51,8 +51,8 @@ function judgesAll(cases: readonly Case[]): void {
 
 describe('always, with and without a budget', () => {
   const cases: readonly Case[] = [
-    ['held throughout', always('x <= 1'), x(broken()), 'pass', /held throughout/],
-    ['one violation, no budget', always('x <= 1'), x(broken([30, 31])), 'fail', /for 1 s in one episode/],
+    ['held throughout', always('x <= 1'), x(broken()), 'pass', /was always true/],
+    ['one violation, no budget', always('x <= 1'), x(broken([30, 31])), 'fail', /was false for 1 s in 1 episode/],
     ['a violation outside the window', always('x <= 1', {}, during('cut')), x(broken([70, 71])), 'pass'],
     ['a violation that reaches into the window', always('x <= 1', {}, during('cut')), x(broken([10, 21])), 'fail', /for 1 s/],
     ['within the longest', always('x <= 1', { longest: 4 }), x(broken([30, 33])), 'pass'],
@@ -68,11 +68,11 @@ describe('always, with and without a budget', () => {
     ['beyond by less than the resolution', always('x <= 1', { longest: 4 }), x(broken([30, 34.005]), 10), 'inconclusive'],
     ['beyond by more than the resolution', always('x <= 1', { longest: 4 }), x(broken([30, 34.02]), 10), 'fail'],
     ['nothing observed is no small margin', always('x <= 1', { longest: 0.001 }), x(broken(), 10), 'pass'],
-    ['what the last look before the window said', always('x <= 1', {}, during('cut')), x(broken([10, 20.005]), 10), 'pass', /held throughout/],
+    ['what the last look before the window said', always('x <= 1', {}, during('cut')), x(broken([10, 20.005]), 10), 'pass', /was always true/],
     ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), x(broken([59.995, 70]), 10), 'inconclusive'],
     ['never known', always('x <= 1'), x([]), 'inconclusive', /not known/],
     ['known only outside the window', always('x <= 1', {}, during('cut')), x([[-1, 1], [5, null], [70, 1]]), 'inconclusive'],
-    ['unknown for a while', always('x <= 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /held throughout/],
+    ['unknown for a while', always('x <= 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /was always true/],
     ['unknown for less than the resolution', always('x <= 1'), x([[-1, 1], [30, null], [30.005, 1]], 10), 'pass'],
     ['violated, whatever the unknown part was', always('x <= 1'), x([[-1, 1], [30, null], [40, 2], [41, 1]]), 'fail'],
     ['unknown, but not long enough to matter', always('x <= 1', { longest: 20, total: 30 }), x([[-1, 1], [30, null], [40, 1]]), 'pass'],
@@ -81,12 +81,12 @@ describe('always, with and without a budget', () => {
     ['unknown can hide more episodes than are left', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 100), 'inconclusive'],
     ['unknown can hide no more episodes than could be seen', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 1000), 'pass'],
     ['a window between two looks', always('x <= 1', {}, during('cut')), x(broken(), 60_000), 'inconclusive', /not known/],
-    ['a violation that was seen from one look to the next', never('x > 1', during('cut')), x(broken([20, 60]), 50_000), 'inconclusive', /held for .* in one episode/],
+    ['a violation that was seen from one look to the next', never('x > 1', during('cut')), x(broken([20, 60]), 50_000), 'inconclusive', /was true for .* in 1 episode/],
     ['a window past the end of the run', always('x <= 1', {}, during('run', 5)), x(broken()), 'inconclusive'],
     ['violated before the run ended', always('x <= 1', {}, during('run', 5)), x(broken([30, 31])), 'fail'],
     ['values of no duration do not count', always('x <= 1'), x([[-1, 1], [30, 2], [30, 1]]), 'pass'],
-    ['never: held for a moment', never('x > 1'), x(broken([30, 31])), 'fail', /held for 1 s in one/],
-    ['never: did not hold', never('x > 1'), x(broken()), 'pass', /never held/],
+    ['never: held for a moment', never('x > 1'), x(broken([30, 31])), 'fail', /was true for 1 s in 1/],
+    ['never: did not hold', never('x > 1'), x(broken()), 'pass', /was never true/],
     ['never: unknown', never('x > 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
     ['a step that was not injected', always('x <= 1', {}, during('other')), x(broken()), 'inconclusive'],
   ]; // prettier-ignore
@@ -108,13 +108,16 @@ describe('always, with and without a budget', () => {
     ]);
     assert.equal(
       result.expected,
-      'always x <= 1 during run, but for at most 4 s at a time, 20 s in all and 5 times',
+      'always x <= 1 during run; may be false for at most 4 s per episode, 20 s in total and 5 episodes',
     );
   });
 
   it('says by how much a margin is too small', () => {
     const result = judge(always('x <= 1', { longest: 4 }), x(broken([30, 33.995]), 10));
-    assert.match(result.notes[0] ?? '', /margin of 5 ms is smaller than the resolution of 10 ms/);
+    assert.match(
+      result.notes[0] ?? '',
+      /margin \(5 ms\) is smaller than the signal's resolution \(10 ms\)/,
+    );
   });
 
   it('says how long the run was over before the end of the window', () => {
@@ -124,7 +127,7 @@ describe('always, with and without a budget', () => {
 
   it('names the signal that was never known', () => {
     const result = judge(always('x <= y'), x(broken()));
-    assert.deepEqual(result.notes, ['y was never known in this window']);
+    assert.deepEqual(result.notes, ['y had no value in this window']);
   });
 
   it('says once what several parts of a budget say', () => {
@@ -135,8 +138,8 @@ describe('always, with and without a budget', () => {
     const budget = { longest: 4, total: 9, episodes: 2 };
     const { notes } = judge(always('x <= 1', budget, during('cut')), spec);
     assert.deepEqual(notes, [
-      'not known for the rest of the window',
-      'the run ended (interrupted) before the window was',
+      'no data for the rest of the window',
+      'the run ended (interrupted) before the end of the window',
     ]);
   });
 });
@@ -148,8 +151,8 @@ describe('eventually', () => {
     ['exactly in time', eventually('x == 1', after, 3), x([[-1, 1], [20, 2], [63, 1]]), 'pass'],
     ['held from the start', eventually('x == 1', after, 5), x([[-1, 1]]), 'pass', /from the start/],
     ['too late', eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]]), 'fail', /after 3 s/],
-    ['not at all', eventually('x == 1', after, 2), x([[-1, 1], [20, 2]]), 'fail', /did not hold/],
-    ['not for long enough', eventually('x == 1', after, 5, 10), x([[-1, 2], [61, 1], [66, 2]]), 'fail', /did not hold for 10 s/],
+    ['not at all', eventually('x == 1', after, 2), x([[-1, 1], [20, 2]]), 'fail', /never became true/],
+    ['not for long enough', eventually('x == 1', after, 5, 10), x([[-1, 2], [61, 1], [66, 2]]), 'fail', /never stayed true for 10 s/],
     ['for long enough the second time', eventually('x == 1', after, 9, 10), x([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'pass', /after 8 s/],
     ['long enough, but begun too late', eventually('x == 1', after, 5, 10), x([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'fail'],
     ['the hold reaches the end of the run', eventually('x == 1', after, 35, 10), x([[-1, 2], [93, 1]]), 'inconclusive'],
@@ -159,10 +162,10 @@ describe('eventually', () => {
     ['never known', eventually('x == 1', after, 5), x([[-1, 1], [50, null]]), 'inconclusive'],
     ['a margin smaller than the resolution', eventually('x == 1', after, 3), x([[-1, 2], [62.995, 1]], 10), 'inconclusive'],
     ['the step was not injected', eventually('x == 1', edge('other', 'end'), 5), x([[-1, 1]]), 'inconclusive'],
-    ['the state before the fault, for a moment more', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /for 400 ms more, then not, and again after 41 s/],
-    ['the same for longer than hold', eventually('x == 1', edge('cut', 'start'), 5, 0.2), x([[-1, 1], [20.4, 2]]), 'fail', /not again for 200 ms/],
-    ['away after the edge, and back in time', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /again after 3 s/],
-    ['as before, until another fault broke it', eventually('x == 1', edge('cut', 'start'), 50), x([[-1, 1], [61, 2]]), 'inconclusive', /for 41 s more/],
+    ['the state before the fault, for a moment more', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /for the first 400 ms, then false, and true again after 41 s/],
+    ['the same for longer than hold', eventually('x == 1', edge('cut', 'start'), 5, 0.2), x([[-1, 1], [20.4, 2]]), 'fail', /never stayed true for 200 ms again/],
+    ['away after the edge, and back in time', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /true again after 3 s/],
+    ['as before, until another fault broke it', eventually('x == 1', edge('cut', 'start'), 50), x([[-1, 1], [61, 2]]), 'inconclusive', /for the first 41 s/],
     ['as before, for less than a look', eventually('x == 1', edge('cut', 'start'), 0.5), x([[-1, 1], [20.7, 2]], 1000), 'inconclusive'],
     ['as before, and the run was over', eventually('x == 1', edge('cut', 'end'), 50), x([[-1, 1]]), 'inconclusive'],
     ['begun a look before the edge', eventually('x == 2', edge('cut', 'start'), 5), x([[-1, 1], [19.995, 2], [21, 1]], 10), 'pass', /from the start/],
@@ -186,13 +189,13 @@ describe('eventually', () => {
 describe('back, within a time of an edge', () => {
   const cut = edge('cut', 'start');
   const cases: readonly Case[] = [
-    ['in time', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /again after 3 s/],
-    ['never away', back('x == 1', cut, 5), x([[-1, 1]]), 'pass', /held all the time/],
-    ['away for as long as the fault', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /had not held for 39.6 s when 'cut' ended/],
-    ['away soon after, although well at the edge', back('x == 1', edge('cut', 'end'), 5), x([[-1, 1], [60.2, 2], [90, 1]]), 'fail', /again after 30 s/],
-    ['back, and away again', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [40, 2], [41, 1]]), 'fail', /again after 21 s/],
+    ['in time', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /recovered after 3 s/],
+    ['never away', back('x == 1', cut, 5), x([[-1, 1]]), 'pass', /was always true/],
+    ['away for as long as the fault', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /^did not recover: x == 1 had been false for 39.6 s when step 'cut' ended/],
+    ['away soon after, although well at the edge', back('x == 1', edge('cut', 'end'), 5), x([[-1, 1], [60.2, 2], [90, 1]]), 'fail', /recovered after 30 s/],
+    ['back, and away again', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [40, 2], [41, 1]]), 'fail', /recovered after 21 s/],
     ['what the next fault does is not its own', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [60.1, 2]]), 'pass'],
-    ['too late', back('x == 1', cut, 2), x([[-1, 1], [20, 2], [23, 1]]), 'fail', /again after 3 s/],
+    ['too late', back('x == 1', cut, 2), x([[-1, 1], [20, 2], [23, 1]]), 'fail', /recovered after 3 s/],
     ['a margin smaller than the resolution', back('x == 1', cut, 3), x([[-1, 1], [20, 2], [22.995, 1]], 10), 'inconclusive'],
     ['not known at the end', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [30, null]]), 'inconclusive'],
     ['not known while there was time', back('x == 1', cut, 5), x([[-1, 1], [21, null], [24, 1]]), 'pass'],
@@ -270,13 +273,13 @@ describe('judgeCheck', () => {
     const result = judge(always('x <= 1', {}, during('run'), 'bug 7'), x(broken([30, 31])));
     assert.equal(result.outcome, 'known');
     assert.equal(result.violations.length, 1);
-    assert.match(result.notes.join(), /known: bug 7/);
+    assert.match(result.notes.join(), /expected failure: bug 7/);
   });
 
   it('says it loudly when a known failure passes', () => {
     const result = judge(always('x <= 1', {}, during('run'), 'bug 7'), x(broken()));
     assert.equal(result.outcome, 'pass');
-    assert.match(result.notes.join(), /passes now.*"bug 7"/);
+    assert.match(result.notes.join(), /now passes.*"bug 7"/);
   });
 
   it('does not turn inconclusive into known', () => {
@@ -289,7 +292,7 @@ describe('judgeCheck', () => {
   it('is inconclusive, with its error, when it crashes', () => {
     const result = judge(always('x <= $limit'), x(broken()));
     assert.equal(result.outcome, 'inconclusive');
-    assert.match(result.notes.join(), /the check itself broke: .*\$limit/);
+    assert.match(result.notes.join(), /internal error in this check: .*\$limit/);
   });
 
   it('knows what is known of a part: false and unknown is false', () => {

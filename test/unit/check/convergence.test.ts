@@ -21,8 +21,8 @@ describe('convergence', () => {
     const { convergence, figures } = judged();
     assert.deepEqual(figures, [4, 2, 3.75, 1.5]);
     assert.deepEqual(convergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
-      ['cut begins at 10 s', 'users', '4 s', '4 s', '4 s ± 10 ms', 'detected 3 s, computed +250 ms, in the forwarding table +500 ms, good packets +250 ms'],
-      ['cut heals at 30 s', 'users', 'none', '2 s', '2 s ± 10 ms', 'in the forwarding table 1.5 s, good packets +500 ms'],
+      ['cut starts at 10 s', 'users', '4 s', '4 s', '4 s ± 10 ms', 'detected 3 s, computed +250 ms, in the forwarding table +500 ms, traffic restored +250 ms'],
+      ['cut is cleared at 30 s', 'users', 'none', '2 s', '2 s ± 10 ms', 'in the forwarding table 1.5 s, traffic restored +500 ms'],
     ]);
   });
 
@@ -191,7 +191,7 @@ describe('convergence', () => {
   it('names the timers in force, and who has another', () => {
     const dead = (atS, node, s) => ({ t: atS * S, type: 'routing-timers', node, protocol: 'ospf', timers: [{ name: 'dead', valueNs: s * S }] });
     const { convergence } = judged({ more: [dead(-1, 'r1', 40), dead(-0.5, 'r1', 4), dead(-1, 'r2', 8)] });
-    assert.deepEqual(convergenceNotes(convergence), ['Timers of ospf: dead 4 s (r1), dead 8 s (r2)']);
+    assert.deepEqual(convergenceNotes(convergence), ['OSPF timers: dead 4 s (r1), dead 8 s (r2)']);
   });
 
   it('keeps the longest events of a flap, and counts the rest', () => {

@@ -27,7 +27,10 @@ describe('the check "no crashes"', () => {
   it('names the program, its exit code and its last output', () => {
     const { outcome, reason } = evaluate([exit(5, 3)]);
     assert.equal(outcome, 'fail');
-    assert.equal(reason, 'no crashes: at 5 s, a: cmd exited with code 3. Last output: one | two');
+    assert.equal(
+      reason,
+      'Failed: "no crashes". At 5 s, a: cmd exited with code 3. Last output: one | two',
+    );
   });
 
   for (const [what, events, outcome] of [
@@ -74,7 +77,10 @@ describe('the check "no crashes"', () => {
   it('lists an exit that it attributes to an unknown script', () => {
     const [check] = evaluate([act(5, 'a', ['/x.sh']), exit(5.5, 'SIGTERM')]).checks;
     assert.equal(check.outcome, 'pass');
-    assert.match(check.notes[0], /^Attributed to step 'stop' .* cmd was terminated by SIGTERM/);
+    assert.match(
+      check.notes[0],
+      /^probably caused by step 'stop', .* cmd was terminated by SIGTERM/,
+    );
   });
 
   const longName = { program: 'a-long-program-', role: 'background' };

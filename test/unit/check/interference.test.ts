@@ -31,10 +31,10 @@ describe('what kept a run from being what was asked for', () => {
     const { run } = makeRun({});
     assert.deepEqual(interferences(run, [act(0)]), []);
     assert.deepEqual(interferences(run, [act(2)]), [
-      "act 'promote' as r1: exit code 2 where 0 was expected (not allowed)",
+      "action 'promote' on r1: exit code 2 (expected 0): not allowed",
     ]);
     assert.deepEqual(interferences(run, [act(null, 'ended by SIGKILL')]), [
-      "act 'promote' as r1: ended by SIGKILL (not allowed)",
+      "action 'promote' on r1: ended by SIGKILL: not allowed",
     ]);
   });
 });
@@ -61,7 +61,7 @@ describe('a guard that could not see', () => {
     assert.equal(is, 'inconclusive');
     assert.match(
       reason,
-      /guard 'slow' of 'cut' could not see: web\.latency \(.*refused\) was never known/,
+      /guard 'slow' of step 'cut' could not be evaluated: web\.latency \(.*refused\) had no value/,
     );
   });
 
@@ -69,7 +69,7 @@ describe('a guard that could not see', () => {
     const ends = { type: 'condition', conditions: [condition], holdNs: 0 };
     const [is, reason] = outcome([[0, null]], { ends });
     assert.equal(is, 'inconclusive');
-    assert.match(reason, /the condition that ends 'cut' could not see: web\.latency/);
+    assert.match(reason, /the end condition of step 'cut' could not be evaluated: web\.latency/);
   });
 
   it('is none that saw at least once', () => {

@@ -56,7 +56,7 @@ describe('latency measures', () => {
     const { plan } = makeRun({ plan: { probes: [{ id: 'ping' }] } }).run;
     const span = { fromNs: 0, toNs: 10 * S };
     const plots = plotsOf({ events: spikes, histories: new Map(), plan, span, inForce: [] });
-    assert.equal(plots.at(-1)?.summary, 'ping: mean 9.8 ms, highest 80 ms');
+    assert.equal(plots.at(-1)?.summary, 'ping: mean 9.8 ms, maximum 80 ms');
   });
 
   it('record the share of packets that they cover', () => {
@@ -102,7 +102,7 @@ describe('latency measures', () => {
       const events = pings(rate, slowStep);
       const least = figure(events, 'min', 'ping.rtt');
       assert.equal(least.value, 50);
-      assert.equal(/leaves out up to 100 ms/.test(least.notes.join()), rate === 2000);
+      assert.equal(/excludes up to 100 ms/.test(least.notes.join()), rate === 2000);
       assert.equal(figure(events, 'max', 'ping.rtt-max', during('before')).value, 1);
     });
   }

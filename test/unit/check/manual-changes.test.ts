@@ -33,7 +33,7 @@ describe('a touched run', () => {
   it('is inconclusive although its checks held', () => {
     assert.deepEqual(outcome({ signals: { x: [[-1, 1]] } }), [
       'inconclusive',
-      'the run was touched: a shell or command ran in r1',
+      'the lab was changed manually: a shell or command ran in r1',
     ]);
   });
 
@@ -70,18 +70,18 @@ describe('a paused run', () => {
     ['at a time before the first step', '5s', eventually(edge('cut'), 5), undefined],
     ['after a fixed deadline', 'cut', eventually(edge('ready'), 10), undefined],
     ['inside a step', 'cut+1s', base, /after the first step/],
-    ['before a fixed deadline', 'cut', eventually(edge('ready'), 30), /changed the period/],
+    ['before a fixed deadline', 'cut', eventually(edge('ready'), 30), /changed the window/],
     [
       'that moves the fault out of a fixed window',
       'cut',
       never(edge('ready'), edge('ready', 70)),
-      /changed the period/,
+      /changed the window/,
     ],
     [
       'inside a window that counts back from a step',
       'cut',
       never(edge('cut', -5), edge('cut')),
-      /changed the period/,
+      /changed the window/,
     ],
     ['at an unknown time', 'other', base, /unknown/],
   ];

@@ -56,12 +56,12 @@ describe('measure', () => {
   }
 
   const unknown: readonly [string, PlannedMeasure, Spec, RegExp][] = [
-    ['a signal that was never known', measureOf('time', 'y > 1'), masters, /y never known/],
+    ['a signal that was never known', measureOf('time', 'y > 1'), masters, /y had no value in this window/],
     ['a step that was not injected', measureOf('time', 'x > 1', during('other')), masters, /not injected/],
     ['an empty window', measureOf('time', 'x > 1', { text: 'e', from: edge('cut', 'end'), to: edge('cut', 'end') }), masters, /empty/],
-    ['a value that is not known then', measureOf('value', 'd'), rtt, /d not known/],
+    ['a value that is not known then', measureOf('value', 'd'), rtt, /d had no value at this time/],
     ['a range without numbers', measureOf('max', 's'), { signals: { s: [[-1, 'full']] }, types: { s: 'state' } }, /no numeric value/],
-    ['a measure that crashes', measureOf('time', 'x > $y'), masters, /broke/],
+    ['a measure that crashes', measureOf('time', 'x > $y'), masters, /internal error/],
   ]; // prettier-ignore
 
   for (const [name, planned, spec, note] of unknown) {
@@ -75,7 +75,7 @@ describe('measure', () => {
   it('leaves out what was not known, and says how much', () => {
     const result = figure(measureOf('time', 'd > 15ms'), rtt);
     assert.equal(result.value, 49);
-    assert.match(result.notes.join(), /not known for 1 s of the window/);
+    assert.match(result.notes.join(), /no data for 1 s of the window/);
   });
 
   it('says beside a latency, and only there, that warp omits computing', () => {

@@ -53,7 +53,10 @@ describe('a run whose logs lack something', () => {
         for (const change of [without, twice]) {
           const { outcome, reason } = outcomeOf({ ...whole, [file]: change(whole[file], type) });
           assert.notEqual(outcome, 'pass');
-          assert.match(reason, /not known|never became ready|log ends|not whole|not injected/);
+          assert.match(
+            reason,
+            /not known|never became ready|log ends|log is truncated|log does not record|not injected/,
+          );
         }
       });
     }
@@ -71,7 +74,8 @@ describe('a run whose logs lack something', () => {
 
   it('does not blame the engine for a log that was truncated after it had written it', () => {
     const events = whole.events.slice(0, -3000);
-    const reason = 'events.ndjson is not whole: the engine has written it to its end';
+    const reason =
+      'the log is truncated: the engine finished events.ndjson, but its end is missing';
     assert.equal(outcomeOf({ ...whole, events }).reason, reason);
     const killed = { wall: 1, type: 'engine-ended', code: null, signal: 'SIGKILL' };
     const host = `${JSON.stringify(killed)}\n`;
@@ -83,7 +87,7 @@ describe('a run whose logs lack something', () => {
     assert.equal(outcome, 'inconclusive');
     assert.match(
       reason,
-      /not known whether the machine was fast enough, and whether it was left as found \(host.ndjson is missing\)$/,
+      /not known whether the host was fast enough or whether cleanup succeeded \(host.ndjson is missing\)$/,
     );
   });
 
@@ -97,7 +101,10 @@ describe('a run whose logs lack something', () => {
     const seal = { events: digestOf(whole.events), host: digestOf(before) };
     const last = JSON.stringify({ wall: 1, type: 'ended', wallMs: 1, ...seal });
     const host = `${before}${last}\n`;
-    assert.match(outcomeOf({ ...whole, host }).reason, /fast enough \(the engine did not say\)/);
+    assert.match(
+      outcomeOf({ ...whole, host }).reason,
+      /fast enough \(the engine recorded no timing data\)/,
+    );
     // the warp clock waits for everybody
     const warp = { ...whole, run: { ...whole.run, clock: 'warp' }, host };
     assert.equal(outcomeOf(warp).outcome, 'pass');

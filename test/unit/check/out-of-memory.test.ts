@@ -4,7 +4,7 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const full = { wall: 1, type: 'out-of-memory', guestMemoryMb: 2048, killed: ['ospfd'] };
 const SAYS =
-  /out of memory: the lab takes more than the 2048 MB of the embedded kernel, and ospfd was killed \(more by 'needs: \{memory: 4GB\}'/;
+  /out of memory: the lab needs more than the embedded kernel's 2048 MB, and ospfd was killed \(add 'needs: \{memory: 4GB\}'/;
 
 describe('a run that was out of memory', () => {
   const { run, events, host } = flakyWanRun(1);

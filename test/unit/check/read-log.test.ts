@@ -39,13 +39,23 @@ describe('readEvents', () => {
   });
 
   for (const [event, column, message, expected] of [
-    [{ type: 'run-ended', reason: [1] }, 27, 'run-ended has reason [1]', /^one of completed, /],
-    [{ type: 'run-ended' }, 1, 'run-ended has no reason', /^one of completed, /],
-    [{ type: 'not-undone', what: ['a', {}] }, 28, 'not-undone has what ["a",{}]', /^a list, /],
+    [
+      { type: 'run-ended', reason: [1] },
+      27,
+      "the run-ended event has an invalid 'reason': [1]",
+      /^one of completed, /,
+    ],
+    [{ type: 'run-ended' }, 1, "the run-ended event has no 'reason'", /^one of completed, /],
+    [
+      { type: 'not-undone', what: ['a', {}] },
+      28,
+      `the not-undone event has an invalid 'what': ["a",{}]`,
+      /^a list in which /,
+    ],
     [
       { type: 'settled', holds: true, conditions: [{ text: 'a' }] },
       38,
-      'settled has conditions [{"text":"a"}]',
+      `the settled event has an invalid 'conditions': [{"text":"a"}]`,
       /signals/,
     ],
   ] as const) {

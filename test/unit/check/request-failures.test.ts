@@ -34,7 +34,7 @@ describe('checks of a probe with failed requests', () => {
   it('show the cause and the last output under a failed check', () => {
     const { outcome, notes } = judge(always('db.ok'), 'exit');
     assert.equal(outcome, 'fail');
-    assert.deepEqual(notes, ['a request of db failed: why; last output: "a\\nb"']);
+    assert.deepEqual(notes, ['a request of probe db failed: why; last output: "a\\nb"']);
   });
 
   it('are inconclusive when a single request has no result', () => {
@@ -46,7 +46,7 @@ describe('checks of a probe with failed requests', () => {
     for (const check of checks) {
       const { outcome, notes } = judge(check, 'crashed');
       assert.equal(outcome, 'inconclusive', check.text);
-      assert.match(notes[0], /^a request of db has no result: why/);
+      assert.match(notes[0], /^a request of probe db has no result: why/);
     }
   });
 

@@ -63,7 +63,7 @@ describe('resolveWindow', () => {
     const cut = times({ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' });
     assert.match(
       (resolveEdge(edge('recovery', 'start'), cut) as { why: string }).why,
-      /before recovery/,
+      /before the recovery phase/,
     );
   });
 

@@ -19,13 +19,13 @@ const fates = (...events: RunEvent[]): string[] => frameStories([...events, end]
 
 describe('frameStories', () => {
   it('is one story for a frame that entered and left, with the time that it took', () => {
-    assert.deepEqual(fates(frame(1, 'in'), frame(1.02, 'out')), ['passed after 20 ms']);
-    assert.deepEqual(fates(frame(1, 'in'), frame(1.0000005, 'out')), ['passed']);
+    assert.deepEqual(fates(frame(1, 'in'), frame(1.02, 'out')), ['delivered after 20 ms']);
+    assert.deepEqual(fates(frame(1, 'in'), frame(1.0000005, 'out')), ['delivered']);
   });
 
   it('knows which of several like frames was lost: the one after which none came out', () => {
     const story = fates(frame(1, 'in'), frame(2, 'in'), frame(2.02, 'out'), frame(3, 'in'));
-    assert.deepEqual(story, ['lost', 'passed after 20 ms', 'lost']);
+    assert.deepEqual(story, ['lost', 'delivered after 20 ms', 'lost']);
   });
 
   it('does not mix directions, links or contents', () => {
@@ -34,29 +34,29 @@ describe('frameStories', () => {
       frame(1.02, 'out', 'hello', 'b>a'),
       frame(1.03, 'out', 'x'),
     );
-    assert.deepEqual(story, ['lost', 'passed', 'passed']);
+    assert.deepEqual(story, ['lost', 'delivered', 'delivered']);
   });
 
   it('does not take a frame that leaves much later for one that entered', () => {
-    assert.deepEqual(fates(frame(1, 'in'), frame(50, 'out')), ['lost', 'passed']);
+    assert.deepEqual(fates(frame(1, 'in'), frame(50, 'out')), ['lost', 'delivered']);
   });
 
   it('says nothing of a frame whose leaving the capture may have missed', () => {
     const gap: RunEvent = { t: 6 * S, type: 'gap', source: 'capture', lost: 9, since: 5 * S };
-    assert.deepEqual(fates(frame(4, 'in'), gap, frame(7, 'in')), ['fate not known', 'lost']);
+    assert.deepEqual(fates(frame(4, 'in'), gap, frame(7, 'in')), ['delivery unknown', 'lost']);
   });
 
   it('does not call lost what may have left where not all frames were written', () => {
     const { link, direction } = frame(1, 'in') as { link: string; direction: 'a>b' | 'b>a' };
     const at = { link, direction, stage: 'out' } as const;
     const leftOut: RunEvent = { t: 6 * S, type: 'frames-left-out', ...at, count: 9, since: 5 * S };
-    assert.deepEqual(fates(frame(4, 'in'), leftOut, frame(7, 'in')), ['fate not known', 'lost']);
+    assert.deepEqual(fates(frame(4, 'in'), leftOut, frame(7, 'in')), ['delivery unknown', 'lost']);
     const elsewhere: RunEvent = { ...leftOut, link: 'another' };
     assert.deepEqual(fates(frame(4, 'in'), elsewhere, frame(7, 'in')), ['lost', 'lost']);
   });
 
   it('says nothing of a frame that may still be under way at the end', () => {
-    assert.deepEqual(fates(frame(99, 'in')), ['fate not known']);
+    assert.deepEqual(fates(frame(99, 'in')), ['delivery unknown']);
   });
 
   const edge = (s: number, edge: 'on' | 'off'): RunEvent => {
@@ -73,15 +73,15 @@ describe('frameStories', () => {
     const cut = [edge(95, 'on'), frame(99, 'in'), edge(99.5, 'off')];
     assert.deepEqual(fates(...cut, dose('cut', 9)), ['lost']);
     // something came through
-    assert.deepEqual(fates(...cut, dose('cut', 8)), ['fate not known']);
+    assert.deepEqual(fates(...cut, dose('cut', 8)), ['delivery unknown']);
   });
 
   it('waits near the end for those frames alone that a fault can have held up', () => {
     const near = [frame(99, 'in'), frame(99.95, 'in')];
-    assert.deepEqual(fates(...near, dose('loss', 3), completed), ['lost', 'fate not known']);
+    assert.deepEqual(fates(...near, dose('loss', 3), completed), ['lost', 'delivery unknown']);
     assert.deepEqual(fates(...near, dose('delay', 9), completed), [
-      'fate not known',
-      'fate not known',
+      'delivery unknown',
+      'delivery unknown',
     ]);
   });
 });
@@ -96,7 +96,7 @@ describe('tracksOf', () => {
       {
         name: 'vrrp, sw-a to sw-b',
         about: 'sw-a:eth3 -> sw-b:eth3',
-        summary: '2 frames, 1 lost',
+        summary: '2 packets, 1 dropped',
         passedMs: [1000],
         lostMs: [2000],
         unknownMs: [],
@@ -108,7 +108,7 @@ describe('tracksOf', () => {
     const [track] = tracksOf(frameStories([frame(1, 'out'), frame(99, 'in'), end]), plan, 0);
     assert.deepEqual(track?.passedMs, [1000]);
     assert.deepEqual(track.unknownMs, [99_000]);
-    assert.equal(track.summary, '2 frames, 0 lost, 1 not known');
+    assert.equal(track.summary, '2 packets, 0 dropped, 1 unknown');
   });
 
   it('draws every lost frame, however many passed', () => {
@@ -116,6 +116,6 @@ describe('tracksOf', () => {
     const [track] = tracksOf(frameStories([...many, frame(1, 'in', 'lost one'), end]), plan, 0);
     assert.deepEqual(track?.lostMs, [1000]);
     assert.equal(track.passedMs.length, 3000);
-    assert.equal(track.summary, '9001 frames, 1 lost');
+    assert.equal(track.summary, '9001 packets, 1 dropped');
   });
 });

@@ -115,7 +115,10 @@ describe('junit.xml', () => {
     } satisfies Report['verdict'];
     const { cases } = read({ ...report, checks, verdict });
     assert.equal(cases[0]?.error, undefined);
-    assert.equal(cases[1]?.error?.['@message'], 'never known');
+    assert.equal(
+      cases[1]?.error?.['@message'],
+      'Could not evaluate "dual master stays within budget": never known.',
+    );
   });
 
   it('is an error of the run itself for not clean, and for what spoiled every check', () => {

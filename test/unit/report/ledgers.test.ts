@@ -20,7 +20,7 @@ function sentencesOf(more: readonly RunEvent[]): readonly string[] {
 describe('the report of a ledger', () => {
   const reports = reportsOf(splitBrain());
   const lost =
-    '500 of 1,700 acknowledged orders were lost: db-a took them (30 s .. 79.9 s), while db-b took others from 40 s on.';
+    '500 of 1,700 acknowledged orders were lost: db-a accepted them (30 s .. 79.9 s), while db-b accepted other writes starting at 40 s.';
 
   it('begins with what was lost, for everybody', () => {
     assert.deepEqual(sentencesOf(splitBrain()), [
@@ -43,8 +43,8 @@ describe('the report of a ledger', () => {
     const { lanes } = unpacked(JSON.parse(json ?? ''));
     const steps = lanes.map(({ name, steps: own }) => [name, ...own]);
     assert.deepEqual(steps, [
-      ['orders of client-a', 0, 'acknowledged', 30_000, 'lost', 80_000, 'unknown', 81_000, 'refused'], // prettier-ignore
-      ['orders of client-b', 0, 'acknowledged', 30_000, 'refused', 40_000, 'acknowledged'],
+      ['orders: client-a', 0, 'acknowledged', 30_000, 'lost', 80_000, 'unknown', 81_000, 'rejected'], // prettier-ignore
+      ['orders: client-b', 0, 'acknowledged', 30_000, 'rejected', 40_000, 'acknowledged'],
     ]);
   });
 
@@ -52,8 +52,8 @@ describe('the report of a ledger', () => {
     const unread = splitBrain().map((event) =>
       event.type === 'store-content' ? { ...event, records: null, problem: 'refused' } : event,
     );
-    assert.match(sentencesOf(unread)[0] ?? '', /^Nobody knows whether .*: db-b could not be read/);
+    assert.match(sentencesOf(unread)[0] ?? '', /^It is unknown whether .*: db-b could not be read/);
     const cut = splitBrain().filter(({ type }) => type === 'store-request');
-    assert.match(sentencesOf(cut)[0] ?? '', /^Nobody knows whether .*: no member was read/);
+    assert.match(sentencesOf(cut)[0] ?? '', /^It is unknown whether .*: no member was read/);
   });
 });

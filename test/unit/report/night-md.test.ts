@@ -6,7 +6,7 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 const { report } = renderReports(flakyWanRun(1));
 const answered = (outcome) => ({
   ...report,
-  verdict: { ...report.verdict, outcome, answer: 'For 42 s', judgement: 'All 7 checks held' },
+  verdict: { ...report.verdict, outcome, answer: 'For 42 s', judgement: 'all 7 checks passed' },
 });
 
 describe('the summary of a night', () => {
@@ -23,7 +23,7 @@ describe('the summary of a night', () => {
       places.every((at, i) => at > (places[i - 1] ?? 0)),
       String(places),
     );
-    assert.match(text, /\| ❌ \| c\\\|d seed 1 \| For 42 s \| dual master stays/u);
+    assert.match(text, /\| ❌ \| c\\\|d seed 1 \| For 42 s \| Failed: "dual master stays/u);
   });
 
   it('stays below 1 MiB with thousands of runs, and has room for what is there already', () => {
@@ -34,10 +34,7 @@ describe('the summary of a night', () => {
     for (const most of [900 * 1024, 10_000, 0]) {
       const text = nightMarkdown(entries, most);
       assert.ok(Buffer.byteLength(text) <= most + 300, String(Buffer.byteLength(text)));
-      assert.match(
-        text,
-        /_\d+ more (lines|parts): the reports and the log of this job have them_/u,
-      );
+      assert.match(text, /_\d+ more (lines|sections): see the reports and the job log_/u);
     }
   });
 });

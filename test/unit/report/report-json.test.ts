@@ -69,7 +69,7 @@ describe('report.json', () => {
     const at = events.findIndex((line) => Number(/^\{"t":(-?\d+)/.exec(line)?.[1]) > 30e9);
     const healed = [...events.slice(0, at), early, ...events.slice(at)].join('\n');
     const check = renderReports({ ...text, events: healed }).report.checks[0];
-    const after = /^bursts: .*, in force from 20 s to 30 s \(1\.94 s before\)$/;
+    const after = /^bursts: .*, active from 20 s to 30 s \(cleared 1\.94 s earlier\)$/;
     assert.match(check?.excerpt[0] ?? '', after);
   });
 
@@ -79,8 +79,8 @@ describe('report.json', () => {
     const lines = withExcerpt[0]?.excerpt ?? [];
     const begins = lines.findIndex((line) => line.includes('the violation begins'));
     assert.match(lines[begins + 1] ?? '', /gw\.masters: 1 -> 2/);
-    assert.match(lines[0] ?? '', /^bursts: .*, in force since 20 s \(11\.94 s before\)$/);
+    assert.match(lines[0] ?? '', /^bursts: .*, active since 20 s \(11\.94 s earlier\)$/);
     // three adverts in a row were sent and did not pass
-    assert.doesNotMatch(lines.slice(0, begins).join('\n'), /passed/);
+    assert.doesNotMatch(lines.slice(0, begins).join('\n'), /delivered/);
   });
 });

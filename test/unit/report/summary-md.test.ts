@@ -18,7 +18,7 @@ describe('summary.md', () => {
     const [heading, answer, judgement] = summaryMarkdown({ ...report, verdict }).split('\n\n');
     assert.deepEqual(
       [heading, answer, judgement],
-      ['## ❌ Fail: flaky-wan', '**Both were master for 42 s**', '2 failed.'],
+      ['## ❌ Fail: flaky-wan', '**Both were master for 42 s.**', '2 failed.'],
     );
   });
 
@@ -36,7 +36,7 @@ describe('summary.md', () => {
     assert.ok(Buffer.byteLength(text) < MIB);
     assert.ok(Buffer.byteLength(text) > MIB / 2);
     assert.match(text, /\| ❌ \| check 1999 /);
-    assert.match(text, /^_\d+ more lines: report\.html has them_$/mu);
+    assert.match(text, /^_\d+ more lines: see report\.html_$/mu);
     assert.equal(text.match(/^````/gmu)?.length % 2, 0, 'a fence that is open');
   });
 

@@ -21,8 +21,7 @@ const passed = {
   verdict: {
     ...answered.verdict,
     outcome: 'pass',
-    judgement:
-      "all 4 checks held; known to fail: site b is up through the flaps; no frame met 'deaf'",
+    judgement: `4 of 5 checks passed, 1 expected failure: "site b is up through the flaps"; no traffic hit the fault in 'deaf'`,
   },
 } as const;
 
@@ -38,23 +37,35 @@ describe('the end of a run in the terminal', () => {
   it('has what failed whole, with what led to it, and the rest in a line', () => {
     const text = terminalSummary(answered, plain);
     assert.match(text, /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m); // prettier-ignore
-    assert.match(text, /5 adverts of 10\.0\.0\.2 .*\n.*fw-b took .*\n.*the violation begins/);
+    assert.match(
+      text,
+      /5 consecutive adverts of 10\.0\.0\.2 .*\n.*fw-b took .*\n.*the violation begins/,
+    );
     assert.match(text, /^✗ {2}the tree never loops$/m);
-    assert.match(text, /^4 other checks held\.$/m);
-    assert.match(text, /^~ {2}known to fail: site b is up through the flaps \(29\.3 s\): probes/m);
-    assert.doesNotMatch(text, /one master again|Measures|Dose|margin/);
+    assert.match(text, /^4 other checks passed\.$/m);
+    assert.match(
+      text,
+      /^~ {2}expected failure: "site b is up through the flaps", violated for 29\.3 s\. Reason: probes/m,
+    );
+    assert.doesNotMatch(text, /one master again|Measures|Fault verification|margin/);
   });
 
   it('of a pass has few lines, and that nobody felt a fault', () => {
     const text = terminalSummary(passed, plain);
     assert.ok(text.split('\n').length < 17, text);
-    assert.match(text, /^All 4 checks held; no frame met 'deaf'\.$/m);
+    assert.match(
+      text,
+      /^4 of 5 checks passed, 1 expected failure; no traffic hit the fault in 'deaf'\.$/m,
+    );
   });
 
   it('says loudly that what is known to fail has held', () => {
-    const note = 'this passes now, although it is marked known ("x"): take the mark away';
+    const note = 'this check now passes but is marked as an expected failure ("x")';
     const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const); // prettier-ignore
-    assert.match(terminalSummary({ ...passed, checks }, plain), /^! {2}settled: this passes now/m);
+    assert.match(
+      terminalSummary({ ...passed, checks }, plain),
+      /^! {2}settled: this check now passes/m,
+    );
   });
 
   it('always has what was wrong with the faults and the machine', () => {
@@ -64,15 +75,15 @@ describe('the end of a run in the terminal', () => {
       host: { ...report.host, problems: ['it stood still for 3 s'] },
     } as const;
     const text = terminalSummary(spoiled, plain);
-    assert.match(text, /^dose: deaf: not counted$/m);
+    assert.match(text, /^fault: deaf: not counted$/m);
     assert.match(text, /^host: it stood still for 3 s$/m);
     assert.match(text, /^note: core-a image: asked frr:10\.x, ran 8\.4\.4$/m);
   });
 
   it('names a replay in the warp clock, and the command where a replay would be another run', () => {
-    assert.match(terminalSummary(report, plain), /^again {3}chaos replay reports\/x$/m);
+    assert.match(terminalSummary(report, plain), /^reproduce {2}chaos replay reports\/x$/m);
     const run = { ...report.run, clock: 'real', command: ['chaos', 'run', "it's $HOME.yml"] } as const;
-    assert.match(terminalSummary({ ...report, run }, plain), /^again {3}chaos run 'it'\\''s \$HOME\.yml'$/m); // prettier-ignore
+    assert.match(terminalSummary({ ...report, run }, plain), /^reproduce {2}chaos run 'it'\\''s \$HOME\.yml'$/m); // prettier-ignore
   }); // prettier-ignore
 
   it('has no escape sequence without colour, and the same words with it', () => {
@@ -92,8 +103,8 @@ describe('the end of a run in the terminal', () => {
     const never = renderReports({ run, events: `${JSON.stringify(ended)}\n`, host: '' }).report;
     for (const textOf of [terminalSummary, terminalDetails]) {
       const text = textOf(never, plain);
-      assert.match(text, /^INCONCLUSIVE {2}.*[Tt]he lab could not be brought up: node 'fw-a'.* ended.?\n {2}Could not lock/); // prettier-ignore
-      assert.match(text, /\? +none of 7 checks could be judged: the lab never became ready/);
+      assert.match(text, /^INCONCLUSIVE {2}.*[Tt]he lab could not be started: node 'fw-a'.* ended.?\n {2}Could not lock/); // prettier-ignore
+      assert.match(text, /\? +none of the 7 checks could be evaluated: the lab never became ready/);
       assert.doesNotMatch(text, /expected/);
     }
   });

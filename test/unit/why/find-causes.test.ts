@@ -23,17 +23,29 @@ async function find(fails, tries = 3) {
 
 describe('findCauses', () => {
   const cases = {
-    'one step': [(has) => has('a'), 'needed a', /^Without a \(kill\) the failure is gone\.$/],
+    'one step': [
+      (has) => has('a'),
+      'needed a',
+      /^The failure is caused by step a \(kill\): the check passes without it\.$/,
+    ],
     'one fault of a step': [(has) => has('b#1'), 'needed b#1', /b#1 \(drop\)/],
     'either fault of a step': [(has) => has('b#0') || has('b#1'), 'needed b', /b \(impair, drop\)/],
-    'two steps together': [(has) => has('a') && has('c'), 'needed a c', /c \(act\) together/],
-    'either of two': [(has) => has('a') || has('c'), 'sufficient a c', /each of a .* alone/],
-    'any two of three': [(has) => ['a', 'b', 'c'].filter(has).length >= 2, 'combined', /several/],
-    'no step': [() => true, 'no-fault', /without any step too/],
+    'two steps together': [(has) => has('a') && has('c'), 'needed a c', /c \(action\) together/],
+    'either of two': [
+      (has) => has('a') || has('c'),
+      'sufficient a c',
+      /^Each of the steps a .* is enough/,
+    ],
+    'any two of three': [
+      (has) => ['a', 'b', 'c'].filter(has).length >= 2,
+      'combined',
+      /combination of steps/,
+    ],
+    'no step': [() => true, 'no-fault', /also fails without any step/],
     'a step, beside a lucky escape': [
       (has, draw) => has('a') && (has('c') || draw > 0),
       'needed a',
-      /gone/,
+      /passes without it/,
     ],
     'luck alone': [(has, draw) => has('a') && draw === 0, 'luck', /only 1 of 3 runs/],
     'nothing where runs are inconclusive': [

@@ -75,10 +75,10 @@ describe('the chain of events under a check', () => {
     const signals = { 'holds["fw-b"]': { 0: false, 14: true, 31: false, 50: true } };
     assert.deepEqual(chainLines(chain({ signals, more: lost })), [
       '10.000 s  step cut: black-hole dci',
-      '11.000 s  x: 3 adverts of 10.0.0.2 for group 51 were lost in a row on dci toward sw-b, by 13 s',
+      '11.000 s  x: 3 consecutive adverts of 10.0.0.2 for group 51 lost on dci toward sw-b, until 13 s',
       '14.000 s  x: fw-b took the address of group 51',
       '14.000 s  the violation begins: x.n = 2',
-      '30.000 s  step cut: out of force',
+      '30.000 s  step cut: cleared',
       '31.000 s  x: fw-b no longer held the address of group 51',
       '31.000 s  the violation ends: x.n = 1',
     ]);
@@ -105,7 +105,7 @@ describe('the chain of events under a check', () => {
     const text = chainLines(
       chain({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost }),
     ).join('\n');
-    assert.match(text, /3 adverts[^]*30\.500 s {2}the time allowed, 500 ms, is over/);
+    assert.match(text, /3 consecutive adverts[^]*30\.500 s {2}the time limit \(500 ms\) expires/);
   });
 
   it('does not take the end of the window, or of what is known, for the end of the violation', () => {
@@ -144,7 +144,10 @@ describe('the chain of events under a check', () => {
     it(`proves no loss by a ${hole.type}, and no row across it`, () => {
       const more = [...lost, { ...hole, since: 12.4 * S, t: 12.6 * S }];
       assert.deepEqual(seen({ more }), []);
-      assert.match(seen({ more: [...more, dose('cut')] }).join(), /^2 adverts .* by 12 s$/);
+      assert.match(
+        seen({ more: [...more, dose('cut')] }).join(),
+        /^2 consecutive adverts .* until 12 s$/,
+      );
     });
   }
 
@@ -154,12 +157,15 @@ describe('the chain of events under a check', () => {
       ...frames('in', [11], `${hello} 2.2.2.2`, 'ospf'),
       ...frames('in', [12], `${hello} nobody`, 'ospf'),
     ];
-    assert.match(seen({ kind: 'ospf', params: { version: 3 }, more })[0], /^2 OSPFv3 hellos of 1/);
+    assert.match(
+      seen({ kind: 'ospf', params: { version: 3 }, more })[0],
+      /^2 consecutive OSPFv3 hellos of 1/,
+    );
     assert.deepEqual(seen({ kind: 'ospf', params: { version: 2 }, more }), []);
   });
 
   it('does not call frames lost that may have waited', () => {
-    assert.match(seen({ more: [...lost, dose('delay')] })[0], /lost or held up/);
+    assert.match(seen({ more: [...lost, dose('delay')] })[0], /lost or delayed/);
   });
 
   it('invents no change, and no moment, where a signal was unknown', () => {
@@ -169,7 +175,7 @@ describe('the chain of events under a check', () => {
       'holds["c"]': { 13: true },
     };
     assert.deepEqual(seen({ signals }), [
-      'b took the address of group 51 (at some time since 11 s)',
+      'b took the address of group 51 (or earlier: no data since 11 s)',
     ]);
   });
 

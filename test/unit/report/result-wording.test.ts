@@ -1,0 +1,223 @@
+import assert from 'node:assert/strict';
+import { conditionText } from '../../../src/check/conditions-text.ts';
+import { sentence } from '../../../src/check/words.ts';
+import type { HostEvent } from '../../../src/record/events.ts';
+import { budgetText, limitText } from '../../../src/report/figures.ts';
+import { junitXml } from '../../../src/report/junit.ts';
+import { nightMarkdown } from '../../../src/report/night-md.ts';
+import { printable } from '../../../src/report/paint.ts';
+import { renderReports } from '../../../src/report/render-reports.ts';
+import type { Report } from '../../../src/report/report.ts';
+import { summaryMarkdown } from '../../../src/report/summary-md.ts';
+import { failureSummary, terminalDetails } from '../../../src/report/terminal-details.ts';
+import { terminalSummary } from '../../../src/report/terminal.ts';
+import {
+  always,
+  back,
+  calmHost,
+  during,
+  edge,
+  eventually,
+  makeRun,
+  never,
+  S,
+  that,
+  type Spec,
+} from '../check/make-run.ts';
+
+const OPTIONS = { color: false, reportPath: 'reports/x/report.html' };
+const CUT = edge('cut', 'start');
+
+/** Evaluates a run in which `ping.ok` is false from 20.5 s to 34.15 s, during the step `cut`. */
+function reportOf(spec: Spec, host: readonly HostEvent[] = calmHost): Report {
+  const { run, events } = makeRun({
+    signals: { 'ping.ok': [[-1, true], [20.5, false], [34.15, true]] }, // prettier-ignore
+    types: { 'ping.ok': 'boolean' },
+    steps: { cut: [20, 60] },
+    ...spec,
+  });
+  const ndjson = (records: readonly unknown[]): string =>
+    records.map((record) => `${JSON.stringify(record)}\n`).join('');
+  const older = { ...run, records: [] };
+  return renderReports({ run: older, events: ndjson(events), host: ndjson(host) }).report;
+}
+
+function textsOf(report: Report): readonly string[] {
+  return [
+    terminalSummary(report, OPTIONS),
+    terminalDetails(report, OPTIONS),
+    failureSummary(report, OPTIONS.reportPath),
+    summaryMarkdown(report),
+    junitXml(report),
+  ];
+}
+
+describe('a failed check', () => {
+  for (const [check, expected] of [
+    [back('ping.ok', CUT, 10), 'Recovered after 14.15 s (limit 10 s)'],
+    [always('ping.ok'), 'ping.ok was false for 13.65 s in 1 episode'],
+    [
+      always('ping.ok', { longest: 4, total: 5, episodes: 3 }),
+      'ping.ok was false for 13.65 s in 1 episode (limit 4 s per episode and 5 s in total)',
+    ],
+    [never('not ping.ok'), 'not ping.ok was true for 13.65 s in 1 episode'],
+    [
+      eventually('ping.ok', edge('cut', 'start', 1), 2),
+      'ping.ok became true after 13.15 s (limit 2 s)',
+    ],
+    [that('ping.ok', edge('cut', 'start', 5)), 'ping.ok = false'],
+  ] as const) {
+    it(`is reported as a failure in every format: ${expected}`, () => {
+      const report = reportOf({ checks: [{ ...check, name: 'ping works' }] });
+      const text = `Failed: "ping works". ${expected}.`;
+      assert.equal(sentence(report.verdict.reason), text);
+      assert.match(
+        terminalSummary(report, OPTIONS),
+        /^FAIL {2}1 of 1 check failed\.\n\n✗ {2}ping works/u,
+      );
+      assert.ok(terminalDetails(report, OPTIONS).includes(text));
+      assert.ok(failureSummary(report, OPTIONS.reportPath).includes(text));
+      assert.ok(summaryMarkdown(report).includes(text));
+      assert.ok(junitXml(report).includes(`message="${text.replaceAll('"', '&quot;')}"`));
+      assert.ok(nightMarkdown([{ label: 'x', report }]).includes('| Failed: "ping works" |'));
+    });
+  }
+
+  it('says so when the signal never recovered', () => {
+    const signals = { 'ping.ok': [[-1, true], [20.5, false]] } as const; // prettier-ignore
+    const report = reportOf({ signals, checks: [back('ping.ok', CUT, 2)] });
+    assert.equal(
+      report.verdict.reason,
+      `Failed: "it". Did not recover: ping.ok had been false for 39.5 s when step 'cut' ended (limit 2 s)`,
+    );
+    assert.match(terminalDetails(report, OPTIONS), /limits +not reached \(limit 2 s\)/u);
+  });
+});
+
+describe('the result of a run', () => {
+  it('does not say that all checks passed when one is an expected failure', () => {
+    const known = { ...always('ping.ok', {}, during('run'), 'bug 7'), name: 'no outage' };
+    const report = reportOf({ checks: [back('ping.ok', CUT, 20), known] });
+    assert.equal(report.verdict.reason, '1 of 2 checks passed, 1 expected failure: "no outage"');
+    assert.match(
+      terminalSummary(report, OPTIONS),
+      /^PASS {2}1 of 2 checks passed, 1 expected failure\.$/mu,
+    );
+  });
+
+  it('blames the speed of the host only for lateness', () => {
+    const reasonWith = (event: HostEvent): string =>
+      reportOf({}, [...calmHost, event]).verdict.reason;
+    assert.match(
+      reasonWith({ wall: 1500, type: 'late', count: 1, maxMs: 2000 }),
+      /^the host was too slow: 1 packet was sent late/u,
+    );
+    assert.equal(
+      reasonWith({ wall: 1500, type: 'killed', reason: 'timeout' }),
+      'the run was killed: timeout',
+    );
+  });
+
+  it('does not blame a fault for an action that failed', () => {
+    const action = { step: 'promote', node: 'r1', argv: ['false'], rc: 1, expected: 0, output: '' };
+    const report = reportOf({ more: [{ t: S, type: 'act', ...action, from: S, to: S }] });
+    assert.equal(
+      report.verdict.reason,
+      "the timeline did not run as planned: action 'promote' on r1: exit code 1 (expected 0)",
+    );
+  });
+
+  it('states the value of a single signal once', () => {
+    const signals = { 'ping.ok': false };
+    assert.equal(conditionText({ text: 'ping.ok', value: false, signals }), 'ping.ok is false');
+    assert.equal(
+      conditionText({ text: 'ping.ok or false', value: false, signals }),
+      'ping.ok or false is false (ping.ok = false)',
+    );
+  });
+});
+
+describe('limits', () => {
+  const within = {
+    of: 'within',
+    unit: 'ms',
+    observed: 35_000,
+    allowed: 5000,
+    resolution: 0,
+  } as const;
+
+  it('follow the observed value in parentheses', () => {
+    const episodes = {
+      ...within,
+      of: 'episodes',
+      unit: 'episodes',
+      observed: 1,
+      allowed: 5,
+    } as const;
+    assert.equal(
+      budgetText([within, { ...within, of: 'longest' }, episodes]),
+      '35 s (limit 5 s), longest 35 s (limit 5 s), 1 episode (limit 5)',
+    );
+  });
+
+  it('say when there is no value', () => {
+    assert.equal(limitText({ ...within, observed: null }), 'not reached (limit 5 s)');
+    assert.equal(limitText({ ...within, observed: null }, 'pending'), 'pending (limit 5 s)');
+  });
+});
+
+describe('sentences', () => {
+  it("capitalize chaos's own opening words", () => {
+    assert.equal(sentence('the lab never became ready'), 'The lab never became ready.');
+    assert.equal(sentence('all 7 checks passed'), 'All 7 checks passed.');
+    assert.equal(sentence('Was it back?'), 'Was it back?');
+  });
+
+  it('keep the case of a name', () => {
+    for (const name of [
+      'r1',
+      'ping.ok',
+      'a',
+      'all',
+      'it',
+      'lab',
+      'step',
+      'the-client',
+      'events.ndjson',
+    ]) {
+      assert.equal(sentence(`${name} was down`), `${name} was down.`);
+    }
+  });
+
+  it('keep the case of a name at the start of an answer', () => {
+    const answers = [{ when: null, parts: ['r1 lost its route'] }];
+    const report = reportOf({ checks: [always('ping.ok')], plan: { answers } });
+    for (const text of textsOf(report)) {
+      assert.match(text, /r1 lost its route/u);
+      assert.doesNotMatch(text, /R1|Ping\.ok/u);
+    }
+  });
+});
+
+describe('line breaks in a note', () => {
+  it('become separators on one line', () => {
+    assert.equal(printable('first\n  second\r\n\nthird\tfourth\n'), 'first; second; third fourth');
+    assert.equal(printable('  1.000 s  indented'), '  1.000 s  indented');
+  });
+
+  for (const text of ['first\nsecond\n', 'first\r\nsecond\r\n']) {
+    it(`never become U+FFFD: ${JSON.stringify(text)}`, () => {
+      const report = reportOf({
+        checks: [always('ping.ok', {}, during('run'), text)],
+        more: [
+          { t: S, type: 'notice', node: 'r1', message: text },
+          { t: S, type: 'not-undone', what: [text] },
+        ],
+      });
+      for (const shown of textsOf(report)) assert.doesNotMatch(shown, /\ufffd/u);
+      const summary = terminalSummary(report, OPTIONS);
+      assert.match(summary, /^note: r1: first; second$/mu);
+      assert.match(summary, /Reason: first; second$/mu);
+    });
+  }
+});
