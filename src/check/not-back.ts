@@ -10,7 +10,7 @@ export function livesOn({ driver }: RunFile): boolean {
 
 /**
  * What faults have ended (a daemon, a program, a node) is started again when they end. That it does not come up is what a
- * scenario with such faults asks about, whether it has a check that sees it or not: a failed check, named `runs again`.
+ * scenario with such faults asks about, whether it has a check that sees it or not: a failed check, named `stopped programs restart`.
  * Where all of it runs there is no such check.
  */
 export function judgeNotBack(events: readonly RunEvent[], times: RunTimes): CheckResult | null {
@@ -19,7 +19,8 @@ export function judgeNotBack(events: readonly RunEvent[], times: RunTimes): Chec
   if (first === undefined) return null;
   const span = { fromNs: first.t, toNs: Math.max(first.t, times.endNs) };
   return {
-    name: 'runs again',
+    name: 'stopped programs restart',
+    formerly: ['runs again'],
     form: 'settled',
     outcome: 'fail',
     expected: 'at the end: everything that a fault stopped is running again',

@@ -10,8 +10,13 @@ export interface PlacedCheck {
   readonly step: string | null;
 }
 
-/** The checks that chaos adds to a run by itself. */
-const BUILT_IN_CHECKS: readonly string[] = ['settled', 'no crashes', 'runs again'];
+/** The checks that chaos adds to a run by itself, with their former names. */
+const BUILT_IN_CHECKS: readonly string[] = [
+  'settled',
+  'no crashes',
+  'stopped programs restart',
+  'runs again',
+];
 
 /**
  * Adds the names from `formerly:` to the checks, in the form in which earlier runs stored them. A former name must identify
