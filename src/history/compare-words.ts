@@ -204,7 +204,8 @@ function changesText({ scenarios, tolerance }: Comparison): string {
   );
   const counts = WORST_FIRST.flatMap((way) => {
     const count = ways.filter((each) => each === way).length;
-    return count === 0 ? [] : [countText(count, CHANGE_NOUNS[way])];
+    const noun = way === 'moved' && count < ways.length ? 'other change' : CHANGE_NOUNS[way];
+    return count === 0 ? [] : [countText(count, noun)];
   });
   const differing = sorted.reduce((sum, one) => sum + one.differing.length + one.suspect.length, 0);
   const all = countText(scenarios.length, 'scenario');

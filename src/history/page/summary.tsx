@@ -151,7 +151,7 @@ export function cellText({ state, runs, notRun }: Cell): string {
   const [first] = runs;
   if (state === 'not-run' || first === undefined) return sentence(notRun[0] ?? '');
   const same = runs.filter((run) => stateOf(run) === state).length;
-  const share = state !== 'pass' && runs.length > 1 ? `${String(same)} of ${String(runs.length)} seeds: ` : ''; // prettier-ignore
+  const share = state !== 'pass' && runs.length > 1 ? `(${String(same)} of ${String(runs.length)} seeds) ` : ''; // prettier-ignore
   return share + runText(first);
 }
 
