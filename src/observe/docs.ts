@@ -21,7 +21,7 @@ export function observerDocs(topology: Topology): string {
     '```',
     '',
     'The signals of an observer start with its name, as in `gw.masters`. Use signals in `ready`, `when`, `measure` and `expect`.',
-    'A signal is unknown until the observer has data, and an unknown value never satisfies a condition.',
+    'A signal is unknown until the observer has data, and an unknown value never counts as a pass.',
     '',
     ...watchSections(observerKinds, topology),
   ].join('\n');

@@ -97,11 +97,17 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
         const says = (more: object): string => refusalOf(kind, { ...params, ...more });
         assert.equal(says({ address: '2001:db8::1', source: 'fd00::1' }), '');
         assert.equal(says({ address: 'fe80::1%eth1' }), '');
-        assert.match(says({ address: 'fe80::1' }), /on which interface of client-a: fe80::1%eth1/);
-        assert.match(says({ address: '10.0.0.1', source: 'fd00::1' }), /no packet is both/);
+        assert.match(
+          says({ address: 'fe80::1' }),
+          /add an interface of client-a, for example fe80::1%eth1/,
+        );
+        assert.match(
+          says({ address: '10.0.0.1', source: 'fd00::1' }),
+          /use the same address family/,
+        );
         assert.match(
           says({ address: '10.0.0.1', family: 'ipv6' }),
-          /'10.0.0.1' is no ipv6 address/,
+          /'10.0.0.1' is not an ipv6 address/,
         );
       });
     }

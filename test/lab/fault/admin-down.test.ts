@@ -221,6 +221,6 @@ describe('admin-down in a node', () => {
 
   it('is not what acts on wires', async () => {
     const other = { ...down('r1:e0'), kind: 'black-hole' };
-    await assert.rejects(fault.inject(other, node.lab), /does not act in a node/);
+    await assert.rejects(fault.inject(other, node.lab), /is not a node fault/);
   });
 });

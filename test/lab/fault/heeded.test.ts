@@ -17,11 +17,14 @@ describe('a fault without effect', function () {
     });
 
     for (const [step, reason] of [
-      ['unread', /^nobody in r1 read \/etc\/frr\/frr\.conf meanwhile \(reload: /],
-      ['deaf', /^nobody in r1 read \/etc\/frr\/frr\.conf meanwhile \(bgpd does not by SIGHUP\)$/],
-      ['unasked', /^no other node asked ns for a name by UDP$/],
-      ['idle', /^zebra of r1 never waited for the disk/],
-      ['unheard', /^r2 announced 10\.9\.0\.0\/16 to nobody/],
+      ['unread', /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(set 'reload' /],
+      [
+        'deaf',
+        /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(bgpd does not reread it on SIGHUP\)$/,
+      ],
+      ['unasked', /^no other node sent ns a UDP query for any name$/],
+      ['idle', /^zebra on r1 made no sync call/],
+      ['unheard', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],
     ] as const) {
       it(`is said of: ${step}`, () => {
         const { unheeded = [] } = run.acted(step, 'off');

@@ -37,7 +37,7 @@ export const processes: MeasuredScenario = {
       kind: 'pause',
       about: 'it says nothing and forgets nothing, so that there are two masters',
       check: (run) => {
-        assert.match(run.acted('paused').readBack, /stand still \(cgroup freezer\)$/);
+        assert.match(run.acted('paused').readBack, /paused \(cgroup freezer\)$/);
         assert.match(run.said('paused-cpu'), /\b0 packets captured/);
         assert.match(run.said('paused-r1'), VIP);
         assert.match(run.said('paused-r2'), VIP);
@@ -59,7 +59,10 @@ export const processes: MeasuredScenario = {
       kind: 'node-stop',
       about: 'it answers nobody, its link is kept and has no carrier at the far end',
       check: (run) => {
-        assert.match(run.acted('off').readBack, /^r1: off, [1-9]\d* processes before, 0 now$/);
+        assert.match(
+          run.acted('off').readBack,
+          /^r1: powered off \([1-9]\d* processes before, 0 now\)$/,
+        );
         assert.match(run.said('off-ping'), /unreachable/);
         assert.match(run.said('off-switch'), /eth1@\S+ +(DOWN|LOWERLAYERDOWN) .*NO-CARRIER/);
         assert.match(run.said('on-switch'), /eth1@\S+ +UP .*LOWER_UP/);

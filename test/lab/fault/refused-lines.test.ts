@@ -44,8 +44,8 @@ describe('lines for FRR of which one is refused', function () {
   });
 
   for (const [step, problem] of [
-    ['unknown', /^r1: vtysh refuses 'bandwidht 8': Unknown command$/],
-    ['refused', /^r1: vtysh refuses 'neighbor 10\.9\.9\.9 shutdown': Specify remote-as/],
+    ['unknown', /^r1: vtysh rejected 'bandwidht 8': Unknown command$/],
+    ['refused', /^r1: vtysh rejected 'neighbor 10\.9\.9\.9 shutdown': Specify remote-as/],
   ] as const) {
     it(`are not in force: ${step}`, () => {
       const acted = run.events.find((event) => event.type === 'node-fault' && event.step === step);
@@ -59,7 +59,7 @@ describe('lines for FRR of which one is refused', function () {
 
   it('make the run inconclusive, and leave nothing behind', () => {
     assert.equal(run.code, 2, run.output);
-    assert.match(run.output, /vtysh refuses 'bandwidht 8'/);
+    assert.match(run.output, /vtysh rejected 'bandwidht 8'/);
     run.nothingLeft();
   });
 });

@@ -53,7 +53,7 @@ export const services: MeasuredScenario = {
       about: 'lines for FRR act, and their undo is compared with what was',
       check: (run) => {
         assert.equal(run.said('pushed-route'), '');
-        assert.match(run.acted('pushed', 'off').readBack, /its configuration is what it was/);
+        assert.match(run.acted('pushed', 'off').readBack, /the configuration is restored/);
         assert.match(run.said('pushed-over'), VIA_R2);
       },
     },
@@ -115,7 +115,7 @@ export const services: MeasuredScenario = {
       check: (run) => {
         assert.ok(queryMs(run, 'cpu-dig') > 500, String(queryMs(run, 'cpu-dig')));
         assert.ok(queryMs(run, 'cpu-over') <= 2);
-        const percent = /still for ([\d.]+) %/.exec(run.acted('cpu', 'off').readBack)?.[1];
+        const percent = /throttled for ([\d.]+) %/.exec(run.acted('cpu', 'off').readBack)?.[1];
         assert.ok(Math.abs(Number(percent) - 90) < 1, percent);
       },
     },

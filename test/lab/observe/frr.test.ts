@@ -98,7 +98,9 @@ describe('observers of FRR', function () {
           // IS-IS has one only with spf-delay-ietf
           assert.deepEqual(missing, protocol === 'isis' ? ['SPF delay'] : []);
         }
-        assert.ok(!run.events.some(({ message }) => message?.includes('only as exact')));
+        assert.ok(
+          !run.events.some(({ message }) => message?.includes('time resolution is limited')),
+        );
       });
     }
 

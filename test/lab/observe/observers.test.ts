@@ -15,7 +15,7 @@ describe('observers, of real daemons', function () {
     assert.ok(measure(report, 'two-of-inner') > 5);
     assert.equal(measure(report, 'two-of-any'), measure(report, 'two-of-inner'));
     assert.equal(measure(report, 'two-inside'), 0);
-    assert.match(run.logs[0] ?? '', /VRRP group 51 is 6 groups/);
+    assert.match(run.logs[0] ?? '', /6 VRRP groups use VRID 51/);
   });
 
   it('know OSPFv3 adjacencies; a probe over IPv6 goes between loopbacks that it announces', async () => {
@@ -42,6 +42,6 @@ describe('observers, of real daemons', function () {
     assert.equal(outcomes['all have one primary'], 'inconclusive', run.output);
     assert.match(run.output, /cache-1, cache-2 and sessions have different databases; /);
     assert.match(run.logs[0] ?? '', /ring-1 and ring-2 are different clusters/);
-    assert.match(run.logs[0] ?? '', /etcd-1 and etcd-2 are both member /);
+    assert.match(run.logs[0] ?? '', /etcd-1 and etcd-2 both have the member ID /);
   });
 });

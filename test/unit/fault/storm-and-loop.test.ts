@@ -31,14 +31,14 @@ describe('storms and loops', () => {
     const storm = { rate: '100/s' };
     assert.equal(refusal(inLab('storm', storm, ring)), 'not refused');
     assert.equal(refusal(inLab('storm', storm, faster(ring, 'h1~sw1'))), 'not refused');
-    assert.match(refusal(inLab('storm', storm, faster(ring, 'sw1~sw3'))), /go round on sw1~sw3, which has 100mbit/); // prettier-ignore
-    assert.match(refusal(inLab('loop', { deaf: 'sw3:eth1' }, faster(ring, 'sw1~sw3'))), /go round/);
+    assert.match(refusal(inLab('storm', storm, faster(ring, 'sw1~sw3'))), /may loop on link sw1~sw3, and its rate of 100mbit/); // prettier-ignore
+    assert.match(refusal(inLab('loop', { deaf: 'sw3:eth1' }, faster(ring, 'sw1~sw3'))), /may loop/);
     const tree = labOf(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
     const cable = { join: ['sw1:eth1', 'sw2:eth2'] };
     assert.equal(refusal(inLab('loop', cable, tree)), 'not refused');
     assert.match(
       refusal(inLab('loop', cable, faster(tree, 'sw2~h2'))),
-      /sw2~h2, which has 100mbit/,
+      /sw2~h2, and its rate of 100mbit/,
     );
   });
 
@@ -68,10 +68,10 @@ describe('storms and loops', () => {
 
   it('ports that make no sense are refused', () => {
     const of = (join: string[]): string => refusal(inLab('loop', { join }, ring));
-    assert.equal(of(['sw1:eth2', 'sw2:eth1']), 'sw1:eth2 and sw2:eth1 are the two ends of sw1~sw2 already'); // prettier-ignore
-    assert.equal(of(['h1:eth1', 'sw2:eth1']), 'h1 is no switch: frames do not go on from there');
-    assert.equal(of(['sw1:eth9', 'sw2:eth1']), "there is no port 'sw1:eth9' in the lab");
-    assert.equal(refusal(inLab('mac-flapping', { of: 'h1:eth2' }, ring)), "'h1:eth2' is no end of a link and no MAC address"); // prettier-ignore
+    assert.equal(of(['sw1:eth2', 'sw2:eth1']), 'sw1:eth2 and sw2:eth1 are already connected by link sw1~sw2'); // prettier-ignore
+    assert.equal(of(['h1:eth1', 'sw2:eth1']), 'h1 is not a switch, so it does not forward frames');
+    assert.equal(of(['sw1:eth9', 'sw2:eth1']), "the lab has no port 'sw1:eth9'");
+    assert.equal(refusal(inLab('mac-flapping', { of: 'h1:eth2' }, ring)), "'h1:eth2' is neither a link endpoint nor a MAC address"); // prettier-ignore
   });
 
   it('an endpoint becomes its MAC address', () => {
@@ -92,10 +92,10 @@ describe('storms and loops', () => {
     const options = { kinds: { ...kinds, faults: { ...kinds.faults, storm } } };
     const [problem] = errorOf(text, options).problems;
     assert.ok(problem);
-    assert.match(problem.message, /storm would be in force for 45s/);
+    assert.match(problem.message, /storm would be active for 45s/);
     assert.deepEqual(
       [problem.expected, problem.hint],
-      ['at most 30s', 'if it is meant, say so: at-most: 45s'],
+      ['at most 30s', 'to allow a longer storm, set at-most: 45s'],
     );
   });
 });

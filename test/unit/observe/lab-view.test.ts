@@ -31,7 +31,7 @@ describe('refuseLinks', () => {
 
   it('names the candidates when it is not one link', () => {
     assert.deepEqual(refused(['dci', 'r1~r2']), {
-      message: "'r1~r2' is ambiguous: 2 links",
+      message: "'r1~r2' is ambiguous: it matches 2 links",
       path: ['links', 1],
       expected: 'one of core (r1:eth2~r2:eth2), spare (r1:eth3~r2:eth3)',
     });
@@ -39,10 +39,7 @@ describe('refuseLinks', () => {
 
   it('names a near link when there is none', () => {
     const { message, near, path } = refused('dcj') ?? {};
-    assert.deepEqual(
-      [message, near, path],
-      ["there is no link 'dcj' in the lab", 'dci', ['links']],
-    );
+    assert.deepEqual([message, near, path], ["the lab has no link 'dcj'", 'dci', ['links']]);
     assert.equal(refused('quite-another-thing')?.near, undefined);
   });
 });

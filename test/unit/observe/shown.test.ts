@@ -32,7 +32,7 @@ describe('what signals say of parts of a lab', () => {
       'x.state["sw-a","eth1"]': 'forwarding',
       'x.state["sw-b","eth1"]': 'blocking',
     };
-    assert.deepEqual(picture('stp', {}, values), ['sw-a: root', 'sw-b eth1: blocks']);
+    assert.deepEqual(picture('stp', {}, values), ['sw-a: root', 'sw-b eth1: blocking']);
   });
 
   it('who is whose neighbour', () => {
@@ -60,12 +60,14 @@ describe('what signals say of parts of a lab', () => {
 
   it('whether users are served', () => {
     const ends = { from: 'client-a', to: '10.0.0.1' };
-    assert.deepEqual(picture('icmp', ends, { 'x.ok': 'false' }), ['client-a 10.0.0.1: not served']);
+    assert.deepEqual(picture('icmp', ends, { 'x.ok': 'false' }), [
+      'client-a 10.0.0.1: unreachable',
+    ]);
     const ledger = { store: 'postgres', from: ['client-a', 'client-b'], to: 'pg-a' };
     const told = { 'x.told["client-a"]': 'acked', 'x.told["client-b"]': 'unknown' };
     assert.deepEqual(picture('ledger', ledger, told), [
-      'client-a pg-a: served',
-      'client-b pg-a: no answer',
+      'client-a pg-a: reachable',
+      'client-b pg-a: no response',
     ]);
   });
 });

@@ -127,9 +127,9 @@ describe('BGP faults with FRR and BIRD', function () {
 
   it('is inconclusive when a withdrawal or another fault changes nothing', () => {
     assert.equal(run.code, 2, run.output);
-    const reasons = run.unheeded().filter((reason) => !reason.includes('came back'));
+    const reasons = run.unheeded().filter((reason) => !reason.includes('reappeared'));
     assert.deepEqual(reasons, [
-      'learned: frr went on announcing 10.2.2.0/24 to 10.0.1.2: it learned the prefix by BGP. Withdraw it where it originates',
+      'learned: frr kept announcing 10.2.2.0/24 to 10.0.1.2: it learned the prefix by BGP. Withdraw it where it originates',
       'ospf: bird still routed 10.1.5.0/24 via frr when the fault ended',
       'unannounced: frr was not announcing 10.1.9.0/24 to any BGP neighbor',
       'static: frr was not announcing 10.1.8.0/24 to any BGP neighbor',

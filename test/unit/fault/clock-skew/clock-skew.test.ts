@@ -8,9 +8,9 @@ describe('clock-skew', () => {
   it('is refused where the daemon would not notice, or would spin', () => {
     assert.match(
       clockSkew.refuse?.({ service: 'etcd', ahead: 1e9 })?.message ?? '',
-      /Go ask the kernel/,
+      /Go programs get the time directly from the kernel/,
     );
-    assert.match(refusal('bgpd', 'warp') ?? '', /spin under libfaketime/);
+    assert.match(refusal('bgpd', 'warp') ?? '', /busy-waits under libfaketime/);
     assert.equal(refusal('bgpd', 'real'), undefined);
     assert.equal(refusal('postgres', 'warp'), undefined);
   });

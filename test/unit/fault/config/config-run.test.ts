@@ -44,7 +44,7 @@ describe('lines for FRR', () => {
     const lines = ['interface eth1', 'bandwidth 7', 'bandwidht 8'];
     assert.deepEqual(await push(lines, { check: { code: 2, stderr } }), {
       given: 0,
-      refused: "r1: vtysh refuses 'bandwidht 8': Unknown command",
+      refused: "r1: vtysh rejected 'bandwidht 8': Unknown command",
     });
   });
 
@@ -66,7 +66,7 @@ describe('lines for FRR', () => {
     const { refused } = await push(lines, { give: { code: 1, stdout } });
     assert.equal(
       refused,
-      "r1: vtysh refuses 'neighbor 10.9.9.9 shutdown': Specify remote-as or peer-group commands first",
+      "r1: vtysh rejected 'neighbor 10.9.9.9 shutdown': Specify remote-as or peer-group commands first",
     );
   });
 
@@ -74,6 +74,6 @@ describe('lines for FRR', () => {
     const stdout = 'r1# configure terminal\nr1(config)# router ospf\n';
     const answer = { code: 1, stdout, stderr: 'ospfd is not running\n' };
     const { refused } = await push(['router ospf'], { give: answer });
-    assert.equal(refused, "r1: vtysh refuses 'router ospf': ospfd is not running");
+    assert.equal(refused, "r1: vtysh rejected 'router ospf': ospfd is not running");
   });
 });

@@ -8,9 +8,12 @@ describe('fault/dns/dns', () => {
   it('refuses what its answer would not heed', () => {
     assert.equal(
       refusal({ answer: 'slow', delay: '1s', ttl: '5s' }),
-      "'ttl' goes with ttl and wrong",
+      "'ttl' applies only to 'answer: ttl' and 'answer: wrong'",
     );
-    assert.equal(refusal({ answer: 'servfail', delay: '1s' }), "'delay' goes with slow");
+    assert.equal(
+      refusal({ answer: 'servfail', delay: '1s' }),
+      "'delay' applies only to 'answer: slow'",
+    );
     assert.equal(refusal({ answer: 'ttl', ttl: '5s' }), undefined);
     assert.equal(refusal({ answer: 'wrong', address: '10.0.0.1', ttl: '5s' }), undefined);
   });

@@ -17,27 +17,30 @@ describe('drop', () => {
   });
 
   it('refuses what has a name of its own', () => {
-    assert.match(problem({}), /write black-hole/);
-    assert.match(problem({ ratio: '30%' }), /write impair: \{loss: 30%\}/);
+    assert.match(problem({}), /use black-hole/);
+    assert.match(problem({ ratio: '30%' }), /use impair: \{loss: 30%\}/);
   });
 
   it('refuses a class that no frame is in', () => {
-    assert.match(problem({ protocol: 'bpdu', 'larger-than': '100B' }), /no IP packets/);
-    assert.match(problem({ flow: {} }), /flow is empty/);
+    assert.match(
+      problem({ protocol: 'bpdu', 'larger-than': '100B' }),
+      /applies only to IP packets/,
+    );
+    assert.match(problem({ flow: {} }), /'flow' is empty/);
   });
 
   it('refuses flows that a protocol does not have', () => {
     const port = { 'destination-port': 7 };
     const cases: readonly (readonly [string, object, RegExp])[] = [
-      ['bpdu', port, /no addresses or ports/],
+      ['bpdu', port, /no IP addresses or ports/],
       ['garp', port, /have no ports/],
       ['arp', { source: 'fd00::1' }, /no IPv6 addresses/],
       ['vrrp', port, /vrrp has no ports/],
       ['icmp', port, /icmp has no ports/],
       ['ndp', { source: '10.0.0.1' }, /ndp has no IPv4 addresses/],
       ['igmp', { source: 'fd00::1' }, /igmp has no IPv6 addresses/],
-      ['bfd', { protocol: 'tcp' }, /bfd does not go over tcp/],
-      ['ospf', { protocol: 'udp' }, /ospf does not go over udp/],
+      ['bfd', { protocol: 'tcp' }, /bfd does not run over tcp/],
+      ['ospf', { protocol: 'udp' }, /ospf does not run over udp/],
     ];
     for (const [protocol, flow, expected] of cases) {
       assert.match(problem({ protocol, flow }), expected, protocol);
@@ -55,9 +58,9 @@ describe('drop', () => {
       assert.equal(problem({ protocol, connections: 'new' }), '', protocol);
     }
     for (const protocol of ['udp', 'arp', 'vrrp', 'vxlan']) {
-      assert.match(problem({ protocol, connections: 'new' }), /is of TCP/, protocol);
+      assert.match(problem({ protocol, connections: 'new' }), /applies only to TCP/, protocol);
     }
-    assert.match(problem({ flow: { protocol: 'udp' }, connections: 'new' }), /is of TCP/);
+    assert.match(problem({ flow: { protocol: 'udp' }, connections: 'new' }), /applies only to TCP/);
     assert.notEqual(problem({ connections: 'old' }), '');
   });
 

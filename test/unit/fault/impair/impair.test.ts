@@ -51,43 +51,43 @@ describe('impair', () => {
   });
 
   const bad: readonly [string, unknown, RegExp][] = [
-    ['nothing', {}, /^: 'impair' asks for nothing/],
-    ['only a class', { match: 'vrrp' }, /^: 'impair' asks for nothing/],
+    ['nothing', {}, /^: 'impair' has no effect/],
+    ['only a class', { match: 'vrrp' }, /^: 'impair' has no effect/],
     ['a number without a unit', { delay: '20' }, /^delay: .*no unit/],
     [
       'more jitter than delay',
       { delay: '1ms', jitter: '2ms' },
-      /^jitter: 'jitter' is larger than the delay/,
+      /^jitter: 'jitter' is larger than 'delay'/,
     ],
     ['a distribution of no jitter', { delay: '1ms', distribution: 'normal' }, /^distribution: /],
-    ['reorder without a delay', { reorder: '1%' }, /^reorder: 'reorder' needs a delay/],
+    ['reorder without a delay', { reorder: '1%' }, /^reorder: 'reorder' needs 'delay'/],
     ['a gap without reorder', { delay: '1ms', gap: 3 }, /^gap: /],
     ['the queue of a class', { limit: 5, match: 'vrrp' }, /^limit: /],
     [
       'delay correlation',
       { delay: '1ms', correlation: '25%' },
-      /^correlation: netem's delay correlation/,
+      /^correlation: delay correlation is not supported/,
     ],
     [
       'loss correlation',
       { loss: '1%', 'loss-correlation': '25%' },
-      /^loss-correlation: netem's loss/,
+      /^loss-correlation: loss correlation is not supported/,
     ],
     [
       'loss correlation, the other way',
       { loss: { correlation: '25%' } },
-      /^loss.correlation: netem's loss/,
+      /^loss.correlation: loss correlation is not supported/,
     ],
     [
       'two loss models',
       { loss: { burst: { mean: '1%', length: '1s' }, gemodel: { p: '1%', r: '1%' } } },
-      /^loss: give exactly one/,
+      /^loss: 'loss' needs exactly one/,
     ],
     ['half a burst', { loss: { burst: { mean: '30%' } } }, /^loss.burst.length: missing/],
     [
       'a chain that stands still',
       { loss: { gemodel: { p: '0%', r: '0%' } } },
-      /^loss.gemodel: .*never moves/,
+      /^loss.gemodel: .*never changes state/,
     ],
     ['an unknown class', { delay: '1ms', match: 'vrp' }, /^match: .*"vrrp"/],
     [
@@ -103,7 +103,7 @@ describe('impair', () => {
     [
       'two versions of IP',
       { delay: '1ms', match: { flow: { source: '10.0.0.1', destination: 'fd00::1' } } },
-      /^match.flow: .*no packet is both/,
+      /^match.flow: .*use the same address family/,
     ],
   ];
   for (const [name, own, expected] of bad) {

@@ -97,7 +97,7 @@ describe('a trace', () => {
     const params = withText({ trace: { file: '/home/a/drive.csv', 'at-end': 'loop' }, match: 'udp' });
     assert.equal(
       impair.describe(params),
-      'trace drive.csv (3 rows, 5s, then again from its start): delay 0s to 50ms, loss 0% to 10% (udp only)',
+      'trace drive.csv (3 rows, 5s, then repeats): delay 0s to 50ms, loss 0% to 10% (udp only)',
     );
     assert.ok(!JSON.stringify(params).includes('home'));
   }); // prettier-ignore

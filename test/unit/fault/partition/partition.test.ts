@@ -83,7 +83,7 @@ describe('fault/partition/partition', () => {
     const routed = labOf(['n1', 'r', 'n2'], ['n1 r', 'r n2']);
     assert.equal(
       refusal(inLab(routed, { groups: ['n1', 'n2'] })),
-      'n1 also hears n2 through r, which is on no side',
+      'n2 can also reach n1 through r, which is not on any side of the partition',
     );
   });
 
@@ -105,7 +105,7 @@ describe('fault/partition/partition', () => {
       const nodes = lan.nodes.map((node) =>
         node.name === 'c' ? { ...node, exec: exec.map((line) => line.split(' ')) } : node,
       );
-      assert.match(refusal(inLab({ ...lan, nodes }, { groups: ['a', 'b'] })), /a also hears b through c/);
+      assert.match(refusal(inLab({ ...lan, nodes }, { groups: ['a', 'b'] })), /b can also reach a through c/);
     });
   } // prettier-ignore
 
@@ -120,21 +120,27 @@ describe('fault/partition/partition', () => {
       ['a', 'b', 'r', 's', 'sw1', 'sw2'],
       ['a sw1', 'b sw1', 'r sw1', 'r sw2', 's sw2', 's sw1'],
     );
-    assert.match(refusal(inLab(around, { groups: ['a', 'b'] })), /a also hears b through r/);
+    assert.match(refusal(inLab(around, { groups: ['a', 'b'] })), /b can also reach a through r/);
   });
 
   it('refuses what is on two sides, too few nodes, a stranger, and sides without a wire', () => {
-    assert.equal(refusal(inLab(mesh, { groups: [['n1', 'n2'], 'n2'] })), 'n2 is on two sides');
+    assert.equal(
+      refusal(inLab(mesh, { groups: [['n1', 'n2'], 'n2'] })),
+      'n2 is on two sides of the partition',
+    );
     assert.match(refusal(inLab(mesh, { of: ['n1', 'n2', 'n3'], into: 'ring' })), /at least 4/);
-    assert.match(refusal(inLab(mesh, { groups: ['n1', 'n2'], toward: 'n3' })), /n3 is on no side/);
+    assert.match(
+      refusal(inLab(mesh, { groups: ['n1', 'n2'], toward: 'n3' })),
+      /n3 is not on any side/,
+    );
     assert.match(
       refusal(inLab(mesh, { of: ['n1', 'n2', 'n3'], into: 'bridge', middle: 'n4' })),
-      /n4 is none/,
+      /n4 is not one of the nodes/,
     );
     const islands = labOf(['n1', 'n2', 'n3', 'n4'], ['n1 n3', 'n2 n4']);
     assert.equal(
       refusal(inLab(islands, { groups: ['n1', 'n2'] })),
-      'no wire leads from one side to another',
+      'no link connects the sides of the partition',
     );
   });
 

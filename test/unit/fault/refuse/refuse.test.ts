@@ -20,8 +20,8 @@ describe('refuse', () => {
 
   it('says what nobody answers', () => {
     for (const protocol of ['arp', 'vrrp', 'bpdu', 'ndp', 'multicast', 'ipv6']) {
-      assert.match(problem({ protocol }), /write drop/, protocol);
+      assert.match(problem({ protocol }), /use drop/, protocol);
     }
-    assert.match(problem({ protocol: 'udp', connections: 'new' }), /is of TCP/);
+    assert.match(problem({ protocol: 'udp', connections: 'new' }), /applies only to TCP/);
   });
 });

@@ -53,10 +53,10 @@ describe('superior-bpdu', () => {
 
   it('refuses others, with the least that would do', () => {
     assert.deepEqual(read(superiorBpdu, { hello: '10s', 'max-age': '6s' }), [
-      'max-age: too short for this hello: at least 22s',
+      "max-age: 'max-age' must be at least 22s with this 'hello'",
     ]);
     assert.deepEqual(read(superiorBpdu, { 'max-age': '20s', 'forward-delay': '4s' }), [
-      'forward-delay: too short for this max-age: at least 11s',
+      "forward-delay: 'forward-delay' must be at least 11s with this 'max-age'",
     ]);
   });
 });
@@ -66,7 +66,7 @@ describe('rogue-vrrp', () => {
 
   it('has the password of the routers, where version 2 has one', () => {
     assert.equal(read(rogueVrrp, { ...base, password: 'secret12' }).password, 'secret12');
-    assert.match(read(rogueVrrp, { ...base, password: 'secret123' })[0], /1 to 8 characters/);
+    assert.match(read(rogueVrrp, { ...base, password: 'secret123' })[0], /1 to 8 ASCII characters/);
     assert.deepEqual(read(rogueVrrp, { ...base, version: 3, password: 'x' }), [
       'password: VRRP version 3 has no authentication',
     ]);

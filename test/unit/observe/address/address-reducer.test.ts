@@ -65,7 +65,7 @@ describe('AddressReducer', () => {
       assert.equal(board.get('vip.holder'), null);
       assert.match(
         reducer.notices.get('apart') ?? '',
-        /^fw-a, fw-b have 10\.0\.0\.100, in networks/,
+        /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/,
       );
       // one network lacks it now, the other one has it: neither 1 nor 0 is true of both
       hold(reducer, 3, 'fw-a:eth2', false);
@@ -89,7 +89,7 @@ describe('AddressReducer', () => {
       hold(reducer, 2, 'fw-b:eth1');
       assert.deepEqual(holders(board), [0, 1, 2]);
       assert.equal(board.get('vip.holder'), 'several');
-      assert.match(reducer.notices.get('together') ?? '', /counted together; if VLANs or tunnels/);
+      assert.match(reducer.notices.get('together') ?? '', /counted together\. If VLANs or tunnels/);
     });
 
     it('takes for one network what a bridge or a tunnel in a node may join', () => {

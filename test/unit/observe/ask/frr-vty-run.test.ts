@@ -102,7 +102,7 @@ describe('FrrVty', () => {
   it('takes one query at a time, and lets go when it is closed', async () => {
     server.answer = () => undefined;
     const asked = vty.query('show version');
-    await assert.rejects(async () => vty.query('again'), /under way/);
+    await assert.rejects(async () => vty.query('again'), /already in progress/);
     vty.close();
     assert.equal(await asked, null);
   });

@@ -152,8 +152,8 @@ describe('NeighborHistory', () => {
     const name = 'frankfurt-core-router-02';
     const rows = isisd.table.parse(adjacency('1s', name) + adjacency('1s'));
     assert.deepEqual(rows.map(isisd.table.nameOf), [
-      `neighbour ${name} on eth1`,
-      'neighbour r2 on eth1',
+      `neighbor ${name} on eth1`,
+      'neighbor r2 on eth1',
     ]);
   });
 
@@ -177,7 +177,7 @@ describe('NeighborHistory', () => {
   it('knows nothing since the last answer when no known line explains a change', () => {
     const { line, answer, changes } = follow(ospfd, full());
     answer(1000, full());
-    line(1500, 'neighbour 2.2.2.2 is gone, in the words of a later release');
+    line(1500, 'neighbor 2.2.2.2 is gone, in the words of a later release');
     answer(2000, '{}');
     answer(2001, '{}');
     assert.equal(changes(), 'null@1000 empty@2002');

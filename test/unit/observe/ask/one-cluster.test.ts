@@ -22,13 +22,13 @@ describe('observe/ask/one-cluster', () => {
     );
     assert.equal(
       quorum.refuse?.(params, two)?.message,
-      'these are several clusters: e1, e2 (etcd); db (mariadb); say which one is meant: nodes: [e1, e2]',
+      'the nodes form several clusters: e1, e2 (etcd); db (mariadb); list the members of one cluster: nodes: [e1, e2]',
     );
     assert.equal(quorum.refuse?.({ ...params, nodes: ['e1', 'e2'] }, two), undefined);
     const servers = labOf(node('pg', 'postgres'), node('cache', 'redis'));
     assert.match(
       replication.refuse?.(params, servers)?.message ?? '',
-      /^these are several clusters: pg /,
+      /^the nodes form several clusters: pg /,
     );
     assert.equal(replication.refuse?.({ ...params, nodes: ['cache'] }, servers), undefined);
   });
@@ -55,7 +55,7 @@ describe('observe/ask/one-cluster', () => {
     );
     assert.match(
       quorum.refuse?.(params, two)?.message ?? '',
-      /^a1 and b1 are both member 10\.0\.0\.1 /,
+      /^a1 and b1 both have the member ID 10\.0\.0\.1, /,
     );
     assert.equal(quorum.refuse?.({ ...params, nodes: ['b1', 'b2'] }, two), undefined);
   });
@@ -72,6 +72,9 @@ describe('observe/ask/one-cluster', () => {
       /^r1 and r2 are different clusters; .*: nodes: \[r1\]$/,
     );
     // two etcds that were never told of others have the same ids
-    assert.match(differentClusters([one, { ...one, node: 'r2' }]) ?? '', /^r1 and r2 are both /);
+    assert.match(
+      differentClusters([one, { ...one, node: 'r2' }]) ?? '',
+      /^r1 and r2 both have the member ID /,
+    );
   });
 });

@@ -69,7 +69,7 @@ describe('observe/ask/polling-run', () => {
       'b silent since 3, told at 6',
       'round of 3 at 6',
     ]);
-    assert.deepEqual(because, ['b gives no answer']);
+    assert.deepEqual(because, ['b does not respond']);
   });
 
   it('knows at the end of a run that an answer is overdue', async () => {

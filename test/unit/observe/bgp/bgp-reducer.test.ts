@@ -200,7 +200,7 @@ describe('the prefix of a bgp observer', () => {
     const refuse = (prefix) => bgp.refuse({ prefix, poll: S }, lab);
     assert.deepEqual(refuse('10.5.0.1/24'), {
       path: ['prefix'],
-      message: "'10.5.0.1/24' has bits beyond its length",
+      message: "'10.5.0.1/24' has host bits set",
       expected: '10.5.0.0/24 or 10.5.0.1/32',
     });
     assert.equal(refuse('fd00::1/64').expected, 'fd00::/64 or fd00::1/128');

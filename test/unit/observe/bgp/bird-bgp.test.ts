@@ -26,6 +26,6 @@ describe('BGP sessions of BIRD', () => {
       () =>
         birdBgp.table.parse(instance('uplink', ...fields));
     assert.throws(parse('Draining', 'address: 10.0.0.2'), /state 'Draining'/);
-    assert.throws(parse('Idle', 'group: spines'), /no neighbour for uplink/);
+    assert.throws(parse('Idle', 'group: spines'), /no neighbor for uplink/);
   });
 });

@@ -20,7 +20,7 @@ const SESSION = {
 describe('conntrack', () => {
   it('refuses a pair that is none, and a lab without firewalls', () => {
     for (const pair of [['fw-a'], ['fw-a', 'fw-a'], ['fw-a', 'fw-b', 'r1']]) {
-      assert.match(conntrack.refuse({ pair }, lab).message, /is no pair/);
+      assert.match(conntrack.refuse({ pair }, lab).message, /is not a valid pair/);
     }
     assert.match(conntrack.refuse({}, lab).message, /chaos\/firewall/);
   });

@@ -76,11 +76,11 @@ describe('OspfReducer', () => {
     core.onAnswer('r2', [r2Sees('init')], 1 * S);
     core.onFrame(frame(1, ['core', 'a>b', 'in'], said({ 'hello interval': '1 s' }, '0.0.0.0')));
     assert.deepEqual(core.missing(), [
-      'r1~r2 is not adjacent (none, init): no hello comes from r2:eth2',
+      'r1 and r2 are not adjacent (none, init): no hellos were seen from r2:eth2',
     ]);
     core.onFrame(frame(1, ['core', 'b>a', 'in'], said({ 'hello interval': '10 s' }, '0.0.0.7')));
     assert.deepEqual(core.missing(), [
-      'r1~r2 is not adjacent (none, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
+      'r1 and r2 are not adjacent (none, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
     ]);
     core.onAnswer('r1', [r1Sees('full')], 2 * S);
     core.onAnswer('r2', [r2Sees('full')], 2 * S);
@@ -184,7 +184,7 @@ describe('OspfReducer', () => {
     core.onAnswer('r2', [r2Sees('full')], 1 * S);
     core.onAnswer('r2', null, 5 * S, 2 * S);
     assert.deepEqual(board.log.at(-1), { path: 'core.full', value: null, atNs: 5 * S, sinceNs: 2 * S }); // prettier-ignore
-    assert.deepEqual(core.missing(), ['the OSPF daemon of r2 gives no answer']);
+    assert.deepEqual(core.missing(), ['the OSPF daemon on r2 does not respond']);
   });
 
   it('measures the time between hellos as they are delivered', () => {

@@ -121,7 +121,7 @@ describe('the path to a next hop', () => {
     const key = neighborKey(1, '10.0.0.2');
     reducer.onEntry('client-a', entry(key, macOf('fw-a:eth1'), 1), 0);
     assert.equal(fate(), null);
-    assert.match(notices[0], /an outdated neighbour entry for 10\.0\.0\.2 \(client-a:eth1\)/u);
+    assert.match(notices[0], /an outdated neighbor entry for 10\.0\.0\.2 \(client-a:eth1\)/u);
     reducer.onEntry('client-a', entry(key, macOf('fw-b:eth1'), 1), 0);
     assert.equal(fate(), 'delivered');
     reducer.onLost('client-a', 0);

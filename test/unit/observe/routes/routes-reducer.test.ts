@@ -22,7 +22,7 @@ describe('RoutesReducer', () => {
     lose(['dci', 'a>b']);
     assert.deepEqual(whole(), [false, 1, 0]);
     assert.deepEqual(reducer.explain(), [
-      `packets of client-a for ${TO}/32 are dropped on their way`,
+      `packets from client-a to ${TO}/32 are dropped along the path`,
     ]);
     lose();
     assert.deepEqual(whole(), [true, 0, 0]);

@@ -226,8 +226,11 @@ describe('VrrpReducer, where several groups share a VRID', () => {
     const { gw } = healthy({ group: 51 });
     assert.equal(gw.tick(2 * S), undefined, 'others may still turn out to be one of them');
     const said = gw.tick(7 * S) ?? '';
-    assert.match(said, /group 51 is 2 groups: 10\.0\.0\.1 \(ipv4, on fw-a~sw-a\); 192\.0\.2\.1 /);
-    assert.match(said, /address:, family:, vlan: or on:/);
+    assert.match(
+      said,
+      /2 VRRP groups use VRID 51: 10\.0\.0\.1 \(ipv4, on fw-a~sw-a\); 192\.0\.2\.1 /,
+    );
+    assert.match(said, /set address, family, vlan or on/);
     assert.equal(gw.tick(8 * S), undefined);
   });
 

@@ -11,12 +11,12 @@ describe('probe/ledger/ledger', () => {
     assert.equal(says({ from: 'server' }), '');
     assert.equal(says({ registers: 1, 'read-only': 'fw-a' }), '');
     assert.equal(says({ to: '10.0.0.1', members: ['fw-a', 'fw-b'] }), '');
-    assert.match(says({ to: '10.0.0.1' }), /say with 'members' which nodes are read/);
-    assert.match(says({ to: { 'client-a': 'fw-b' } }), /'to' does not say whom 'fw-a'/);
-    assert.match(says({ to: { 'client-b': 'fw-b' } }), /'client-b', which is no client/);
+    assert.match(says({ to: '10.0.0.1' }), /set 'members' to the nodes whose data is checked/);
+    assert.match(says({ to: { 'client-a': 'fw-b' } }), /'to' has no entry for the client 'fw-a'/);
+    assert.match(says({ to: { 'client-b': 'fw-b' } }), /'client-b', which is not a client/);
     assert.match(says({ to: { 'client-a': 'fw-b', 'fw-a': 'fw-c' } }), /no node 'fw-c'/);
     assert.match(says({ to: { 'client-a': { node: 'fw-a' } } }), /expected a node, a list/);
-    assert.match(says({ from: ['client-a', 'client-a'] }), /names 'client-a' twice/);
+    assert.match(says({ from: ['client-a', 'client-a'] }), /lists 'client-a' twice/);
     assert.match(says({ members: 'sever' }), /no node 'sever'/);
   });
 });

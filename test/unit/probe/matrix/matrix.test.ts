@@ -44,10 +44,10 @@ describe('probe/matrix', () => {
   it('refuses a node alone, and addresses that fit no pair', () => {
     const from = ['client-a', 'server'];
     assert.match(refusalOf(matrix, { from: 'server' }), /0 pairs/);
-    assert.match(refusalOf(matrix, { from, addresses: { 'fw-a': '10.0.0.1' } }), /no receiver/);
+    assert.match(refusalOf(matrix, { from, addresses: { 'fw-a': '10.0.0.1' } }), /not a receiver/);
     assert.match(
       refusalOf(matrix, { from, family: 'ipv6', addresses: { server: '10.0.0.1' } }),
-      /no ipv6/,
+      /not an ipv6/,
     );
   });
 });

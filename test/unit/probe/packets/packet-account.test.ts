@@ -144,7 +144,7 @@ describe('PacketAccount', () => {
   it('refuses a report with packets missing before it', () => {
     const { account } = start();
     account.add(batch(0, [0], [], 1));
-    assert.throws(() => account.add(batch(2, [20], [], 30)), /packet 1 expected, not 2/);
+    assert.throws(() => account.add(batch(2, [20], [], 30)), /expected packet 1, but got packet 2/);
   });
 
   it('ignores numbers that were never sent', () => {

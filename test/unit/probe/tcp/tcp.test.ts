@@ -8,9 +8,12 @@ describe('probe/tcp/tcp', () => {
       refusalOf(tcp, { from: 'client-a', to: 'fw-b', ...more });
     assert.equal(says({ session: true }), '');
     assert.equal(says({ to: '10.0.0.1', port: 22, expect: '^SSH' }), '');
-    assert.match(says({ to: '10.0.0.1' }), /must be a node .* unless a 'port'/);
-    assert.match(says({ send: 'PING' }), /'send' is for a service of the lab; give its port/);
-    assert.match(says({ port: 22, session: true }), /'session' needs something to say/);
+    assert.match(says({ to: '10.0.0.1' }), /without 'port', 'to' must be a node/);
+    assert.match(says({ send: 'PING' }), /'send' needs 'port'/);
+    assert.match(
+      says({ port: 22, session: true }),
+      /'session' with 'port' needs both 'send' and 'expect'/,
+    );
     assert.match(says({ port: 22, expect: '(' }), /expected a regular expression/);
     const plain = tcp.schema.parse({ from: 'client-a', to: 'fw-b' });
     assert.ok(tcp.signals('s', plain, probeLab).every(({ path }) => path !== 's.lost'));
