@@ -49,7 +49,7 @@ recovery: 1s
     writeFileSync(file, text);
     const { code, stderr } = chaos(['run', file, '--driver', 'attach'], directory.path());
     assert.equal(code, 64, stderr);
-    assert.match(stderr, /--driver attach is for a lab that runs already/);
+    assert.match(stderr, /--driver attach needs an existing lab/);
     assert.equal(existsSync(join(directory.path(), 'reports')), false);
   });
 
@@ -57,7 +57,7 @@ recovery: 1s
     const others = join(directory.path(), 'chaos-a1B2c3');
     mkdirSync(others);
     const env = { TMPDIR: directory.path(), XDG_RUNTIME_DIR: directory.path() };
-    assert.match(chaos(['cleanup'], undefined, { env }).stdout, /^nothing of ours is left/);
+    assert.match(chaos(['cleanup'], undefined, { env }).stdout, /^nothing to clean up/);
     assert.equal(existsSync(others), true);
   });
 
@@ -82,12 +82,12 @@ recovery: 1s
     [['run'], /FILE is missing/],
     [['run', 'x.yml', '--sede', '1'], /unknown option --sede\n {2}hint: did you mean --seed\?/],
     [['run', 'no-such.yml'], /no-such\.yml does not exist/],
-    [['run', '.'], /there is no scenario under \./],
+    [['run', '.'], /there are no scenarios in \./],
     [['list', 'fautls'], /did you mean faults\?/],
     [['list', 'signals'], /FILE is missing/],
-    [['check', '/tmp'], /\/tmp holds no run/],
+    [['check', '/tmp'], /\/tmp is not a run directory/],
     [['lab', 'exec', 'a'], /no command/],
-    [['lab', 'down', 'no-such-lab'], /no lab called no-such-lab is up/],
+    [['lab', 'down', 'no-such-lab'], /no lab named no-such-lab is running/],
     [['completion', 'tcsh'], /"tcsh" is not one of bash, zsh, fish/],
     [['kernel', 'build', '--jobs', 'many'], /--jobs: a number/],
     [['plan', 'a.yml', 'b.yml'], /unexpected argument: b\.yml/],
@@ -190,7 +190,7 @@ recovery: 1s
     writeFileSync(join(directory.path(), 'two-nodes.yml'), 'mine');
     const { code, stderr } = await command(['init'], directory.path());
     assert.equal(code, 64);
-    assert.match(stderr, /two-nodes\.yml is there already/);
+    assert.match(stderr, /two-nodes\.yml already exists/);
     assert(!existsSync(join(directory.path(), 'two-nodes.clab.yml')));
   });
 
@@ -269,7 +269,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
       spawnSync('sh', ['-c', script, 'sh', process.execPath, main], { encoding: 'utf8' });
     const gone = sh('d=$(mktemp -d); cd "$d"; rmdir "$d"; "$1" "$2" validate x.yml');
     assert.deepEqual([gone.status, gone.stdout], [69, '']);
-    assert.match(gone.stderr, /working directory does not exist/);
+    assert.match(gone.stderr, /working directory no longer exists/);
     const full = sh('"$1" "$2" schema >/dev/full');
     assert.equal(full.status, 69);
     assert.match(full.stderr, /no space left/);

@@ -154,9 +154,9 @@ describe('chaos compare, gate and metrics', () => {
     [['gate', 'reports'], /needs --baseline/],
     [['gate', 'reports', '--baseline', 'report'], /report does not exist/],
     [['compare', 'reports@lats'], /reports@lats/],
-    [['compare', 'reports@lats', 'reports'], /no night 'lats'[^]*last/],
+    [['compare', 'reports@lats', 'reports'], /no batch 'lats'[^]*last/],
     [['compare', 'reports', '--tolerance', '5'], /such as 10%/],
-    [['compare', 'short'], /no night 'previous'/],
+    [['compare', 'short'], /no batch 'previous'/],
   ];
   for (const [argv, text] of refused) {
     it(`refuse ${argv.join(' ')}`, async () => {

@@ -28,7 +28,7 @@ describe('hints for new users', () => {
     [['lab', 'inspect'], 'chaos lab list'],
     [['graph', '-t', 'a.yml'], 'chaos lab graph a.yml'],
     [['lab', 'validate', '-t', 'a.yml'], 'chaos validate a.yml'],
-    [['tools', 'netem', 'set'], 'the fault impair'],
+    [['tools', 'netem', 'set'], 'the impair fault'],
     [['lab', 'up', '-t', 'a.yml'], 'give the file without -t'],
     [['lab', 'down', '--topo', 'a.yml'], "give the lab's name"],
     [['lab', 'shell', '-t', 'a.yml', 'r1'], '--lab NAME'],

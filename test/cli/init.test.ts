@@ -97,7 +97,7 @@ describe('chaos init', () => {
       const before = contents();
       const { code, stderr } = await init('vrrp-loss');
       assert.equal(code, 64);
-      assert.match(stderr, /config\/r2\.conf is there already; nothing was written/);
+      assert.match(stderr, /config\/r2\.conf already exists; nothing was written/);
       assert.deepEqual(contents(), before);
     });
   }

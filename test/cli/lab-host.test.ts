@@ -7,9 +7,9 @@ describe('options for a lab host', () => {
   const { path } = scratch();
 
   for (const [words, message] of Object.entries({
-    'run two-nodes --detach': /--detach is for a lab host\n {2}hint: --on/,
-    'doctor --install': /--install is for a lab host/,
-    attach: /--on: the lab host is missing/,
+    'run two-nodes --detach': /--detach requires a lab host\n {2}hint: add --on/,
+    'doctor --install': /--install requires a lab host/,
+    attach: /--on: a lab host is required/,
     'lab list --on=-V': /--on: \[USER@\]HOST\[:PORT\] is expected/,
     'lab list --on a;b': /--on: \[USER@\]HOST\[:PORT\] is expected/,
     'lab list --on x.invalid --heartbeat 30': /--heartbeat: /,

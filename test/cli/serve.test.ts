@@ -199,7 +199,7 @@ describe('chaos serve', function () {
     mkdirSync(empty);
     const other = await Serving.start(empty);
     await other.read();
-    assert.match((await other.get('/?live')).body, /no runs here yet: chaos run/);
+    assert.match((await other.get('/?live')).body, /No runs yet\. Start one with chaos run/);
     await other.end();
   });
 
@@ -225,9 +225,9 @@ describe('chaos serve', function () {
       assert.equal(ended.stdout, '');
     };
     await refused(['nothing'], 64, /nothing does not exist\n {2}hint: .*chaos serve DIR/);
-    await refused(['secret'], 64, /secret is a file, and no directory of runs/);
-    await refused([runs, '--port', serving.url.port], 69, /port \d+ is taken by another program\n {2}hint: .*--port 0/); // prettier-ignore
-    await refused([runs, '--port', 'x'], 64, /--port: "x" is no port/);
+    await refused(['secret'], 64, /secret is a file, not a directory of runs/);
+    await refused([runs, '--port', serving.url.port], 69, /port \d+ is already in use\n {2}hint: .*--port 0/); // prettier-ignore
+    await refused([runs, '--port', 'x'], 64, /--port: "x" is not a valid port/);
     if (process.geteuid?.() === 0) return;
     chmodSync(runs, 0);
     await refused([runs], 64, /is not permitted to this user/).finally(() => {

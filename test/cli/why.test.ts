@@ -32,11 +32,11 @@ describe('chaos why', () => {
   });
 
   it('refuses runs that cannot be made again', async () => {
-    assert.match(await refusal([failed], { driver: 'attach' }), /its lab lives on/);
-    assert.match(await refusal([failed], { pauseAt: 'deaf' }), /changed by hand/);
+    assert.match(await refusal([failed], { driver: 'attach' }), /it used an existing lab/);
+    assert.match(await refusal([failed], { pauseAt: 'deaf' }), /changed manually/);
     assert.match(
       await refusal([failed], { events: stored.events.slice(0, 50_000) }),
-      /did not come to its end/,
+      /did not complete/,
     );
   });
 
@@ -52,7 +52,7 @@ describe('chaos why', () => {
   it('leaves the runs of another chaos why alone', async () => {
     mkdirSync(join(path(), '.why/2'), { recursive: true });
     using _lock = lockRunDirectory(join(path(), '.why'));
-    assert.match(await refusal([failed]), /another chaos why is at work/);
+    assert.match(await refusal([failed]), /another chaos why is running/);
     assert.ok(existsSync(join(path(), '.why/2')));
   });
 });

@@ -152,7 +152,10 @@ function write(directory: string, asked: PcapAsked, path: string, io: Io): numbe
   );
   // standard output may be the file itself
   const say = path === '-' ? io.err : io.out;
-  if (lost > 0) say(`${String(lost)} packets are missing: the capture buffer was full\n`);
+  if (lost > 0)
+    say(
+      `${String(lost)} packets are missing: the capture buffer overflowed, or the capture reached its size limit\n`,
+    );
   if (!isWhole) say('the last packets are missing: the run was killed, or the disk was full\n');
   for (const [what, count] of touched) say(`${String(count).padStart(9)}  ${what}\n`);
   say(`${String(frames).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);

@@ -49,7 +49,9 @@ export async function runCell(cell: Cell, context: CellContext): Promise<Finishe
     // one of an earlier loop may be there
     removeTree(kept);
     if (existsSync(out)) renameSync(out, kept);
-    io.err(`${cell.label}: invalid run, the host was too slow (${host.problems.join('; ')})\n`);
+    io.err(
+      `${cell.label}: invalid run because of a problem on the host (${host.problems.join('; ')})\n`,
+    );
     io.err(
       `  kept as ${kept}; retry ${retry.toString()} of ${settings['retry-stalled'].toString()}\n`,
     );

@@ -79,7 +79,7 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
   clock: {
     type: 'string',
     value: 'CLOCK',
-    about: 'run in real time, or skip idle time (warp needs the embedded kernel)',
+    about: 'run in real time, or skip idle time in the embedded kernel',
     choices: CLOCKS,
   },
   tag: { type: 'list', value: 'TAG', about: 'run only scenarios with this tag' },
@@ -103,7 +103,7 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
   keep: {
     type: 'string',
     value: 'N',
-    about: 'keep only the newest N batches (a batch is the runs of one command)',
+    about: 'delete all runs except the newest N batches (a batch is the runs of one command)',
   },
   'last-failed': {
     type: 'boolean',

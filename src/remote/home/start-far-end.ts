@@ -160,7 +160,7 @@ function notStarted(told: Told, said: string, { name, install }: ConnectOptions)
       : [
           chaos === ''
             ? 'chaos is not installed'
-            : `chaos ${chaos} is installed, but this machine has ${version} (build ${id})`,
+            : `found chaos ${chaos}, but this machine has ${version} (build ${id})`,
         ]),
     ...(node === undefined
       ? []

@@ -100,7 +100,7 @@ describe('a held run', function () {
     assert.equal(await first.code, 0, first.screen());
     assert.deepEqual(reportOf('early').run.variant, ['--pause-at hole']);
     assert.match(first.screen(), /note: The run was paused before its first step/);
-    assert.match(first.screen(), /again +chaos run /);
+    assert.match(first.screen(), /reproduce +chaos run /);
     assert.deepEqual(labs(), []);
   });
 
@@ -122,7 +122,10 @@ describe('a held run', function () {
     );
     run.type('\n');
     assert.equal(await run.code, 2, run.screen());
-    assert.match(reportOf('touched').verdict.judgement, /^the run was touched: .* in left/);
+    assert.match(
+      reportOf('touched').verdict.judgement,
+      /^the lab was changed manually: .* in left/,
+    );
     const events = read('touched/events.ndjson')
       .trim()
       .split('\n')

@@ -142,7 +142,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
     ] as const) {
       it(`by ${signal} tears down, writes its reports, and exits with ${code}`, async () => {
         const run = start();
-        await until(run, /waiting until ready/);
+        await until(run, /waiting until the lab is ready/);
         run.child.kill(signal);
         assert.equal(await exitCode(run), code, run.stderr());
         await nothingLeft(run, signal);
@@ -157,9 +157,9 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
 
     it('by a second SIGINT is killed at once, and says what stays', async () => {
       const run = start();
-      await until(run, /raising 2 nodes/);
+      await until(run, /starting 2 nodes/);
       run.child.kill('SIGINT');
-      await until(run, /interrupted: the engine heals/);
+      await until(run, /interrupted: clearing faults/);
       run.child.kill('SIGINT');
       assert.equal(await exitCode(run), 130, run.stderr());
       await nothingLeft(run, 'a second SIGINT');

@@ -67,7 +67,7 @@ describe('a lab worked with by hand', function () {
     assert.deepEqual([left.code, left.out], [0, 'started\n']);
     const wrong = chaos(['lab', 'exec', 'lfet', '--', 'true']);
     assert.equal(wrong.code, 64);
-    assert.match(wrong.err, /no node 'lfet' in this lab; it has: left, right/);
+    assert.match(wrong.err, /no node 'lfet' in this lab; available nodes: left, right/);
     assert.equal(chaos(['lab', 'up', '-d', '--name', 'mine', file]).code, 64);
 
     const down = chaos(['lab', 'down']);
@@ -124,21 +124,24 @@ describe('a lab worked with by hand', function () {
     assert.equal(chaos(['lab', 'down']).code, 0);
     const dead = up('cmd: \'sh -c "exec /opt/nowhere"\'');
     assert.equal(dead.code, 2);
-    const why = /node 'a': service 'cmd' ended \(exit code 127\)/;
+    const why = /node 'a': service 'cmd' exited \(exit code 127\)/;
     assert.match(dead.err, why);
     const [first = '', second = '', ...others] = chaos(['lab', 'list']).out.trimEnd().split('\n');
-    assert.match(first, /^mine {2}gone: /);
+    assert.match(first, /^mine {2}not running: /);
     assert.match(first, why);
     assert.match(second, /its logs are in .*chaos-labs\/mine\/logs; chaos cleanup removes them/);
     assert.deepEqual(others, []);
     // what is left of it goes by its name, as it would have gone
-    assert.match(chaos(['lab', 'down', 'mine']).err, /^mine was not up any more; its logs/);
+    assert.match(
+      chaos(['lab', 'down', 'mine']).err,
+      /^mine was no longer running; removed its logs/,
+    );
     assert.deepEqual(readdirSync(join(runtime, 'chaos-labs')), []);
     const shut = join(runtime, 'begin.sh');
     writeFileSync(shut, '#!/bin/sh\nsleep 9\n', { mode: 0o644 });
     const mode = up(`binds: [${shut}:/begin.sh], cmd: /begin.sh`);
-    assert.match(mode.err, /begin\.sh is not executable: chmod \+x .*begin\.sh/);
-    assert.match(mode.err, /service 'cmd' ended \(\/begin\.sh is not executable/);
+    assert.match(mode.err, /begin\.sh is not executable; run chmod \+x .*begin\.sh/);
+    assert.match(mode.err, /service 'cmd' exited \(\/begin\.sh is not executable/);
     const checks = join(runtime, 'keepalived.conf');
     const text = `vrrp_script up {
   script "nowhere -0 nginx"
@@ -157,7 +160,7 @@ vrrp_instance a {
     writeFileSync(checks, text);
     const pair = `    b: {kind: linux, image: keepalived, binds: [${checks}:/etc/keepalived/keepalived.conf]}\n`;
     const ended = up(`cmd: sh -c 'echo so much; exit 3'`, pair);
-    assert.match(ended.err, /a: cmd: ended \(exit code 3\): so much/);
+    assert.match(ended.err, /a: cmd: exited \(exit code 3\): so much/);
     assert.match(ended.err, /b: keepalived: Cannot find script nowhere in path - disabling/);
     assert.equal(chaos(['lab', 'down']).code, 0);
   });
@@ -209,7 +212,7 @@ vrrp_instance a {
     assert.equal(chaos(['lab', 'up', '-d', '--name', 'mine', file]).code, 0);
     const [lab] = JSON.parse(chaos(['lab', 'list', '--json']).out) as { pid: number }[];
     process.kill(lab?.pid ?? 0, 'SIGKILL');
-    assert.match(chaos(['lab', 'list']).out, /mine {2}gone: it was killed/);
+    assert.match(chaos(['lab', 'list']).out, /mine {2}not running: it was killed/);
     assert.match(chaos(['cleanup', '--dry-run']).out, /would remove .*chaos-labs\/mine/);
     assert.match(chaos(['cleanup']).out, /removed .*chaos-labs\/mine/);
     assert.equal(chaos(['lab', 'list', '--json']).out, '[]\n');

@@ -51,18 +51,18 @@ describe('a run while the embedded kernel is being built', function () {
       '"$NODE" "$MAIN" run scenarios/vrrp-silent-cut.yml --out "$OUT/run"',
     );
     assert.equal(status, 0, said);
-    assert.match(said, /; host kernel, real clock: the embedded kernel is still being built/u);
+    assert.match(said, /; host kernel, real time: the embedded kernel is still being built/u);
   });
 
   it('waits for a kernel that was asked for, but not for a build that was killed', () => {
     const { status, said } = whileBuilding(`
       "$NODE" "$MAIN" run scenarios/two-nodes.yml --kernel embedded --out "$OUT/none" 2>"$OUT/said" &
       run=$!
-      until grep -q 'waits for the embedded kernel' "$OUT/said"; do kill -0 $run; sleep 0.1; done
+      until grep -q 'waiting for the embedded kernel' "$OUT/said"; do kill -0 $run; sleep 0.1; done
       kill -KILL $build
       code=0; wait $run || code=$?
       cat "$OUT/said"; exit $code`);
     assert.equal(status, 69, said);
-    assert.match(said, /its build has ended\n.*no embedded kernel.*\n.*chaos kernel build/su);
+    assert.match(said, /the build has ended\n.*no embedded kernel.*\n.*chaos kernel build/su);
   });
 });

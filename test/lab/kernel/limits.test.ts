@@ -26,10 +26,10 @@ describe('limits of a user', function () {
     });
 
   const limits = [
-    ['ulimit -v 2000000', /needs \d+ MB of address space, and ulimit -v allows 1953 MB/],
-    ['ulimit -f 1000000', /needs a file of 2048 MB .* and ulimit -f allows \d+ MB/],
+    ['ulimit -v 2000000', /needs \d+ MB of address space, but ulimit -v allows only 1953 MB/],
+    ['ulimit -f 1000000', /needs a 2048 MB file .* but ulimit -f allows only \d+ MB/],
     // with fewer not even the program's own modules can be read
-    ['ulimit -n 140', /needs \d+ open files, and ulimit -Hn allows 140/],
+    ['ulimit -n 140', /needs \d+ open files, but ulimit -Hn allows only 140/],
   ] as const;
   for (const [limit, says] of limits)
     it(`${limit}: known before the start, and to doctor`, () => {
@@ -57,7 +57,7 @@ describe('limits of a user', function () {
     const argv = ['run', 'run.yml', '--kernel', 'embedded', '--quiet', '--out', 'run'];
     const { status, stdout } = under(':', ...argv);
     assert.equal(status, 2, String(stdout));
-    const says = /out of memory: the lab takes more than the 2048 MB of the embedded kernel/;
+    const says = /out of memory: the lab needs more than the embedded kernel's 2048 MB/;
     assert.match(String(stdout), says);
     assert.match(readFileSync(join(directory.path(), 'run/report.json'), 'utf8'), says);
   });

@@ -73,7 +73,7 @@ describe('where the Docker of a lab runs', function () {
   it('takes what is deployed away when a run fails or is interrupted', async () => {
     const before = await machine().look();
     const running = machine().beginRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
-    await running.says(/raising 2 nodes/);
+    await running.says(/starting 2 nodes/);
     // while containerlab is at work
     for (;;) {
       const { stdout } = await machine().run('docker', 'ps', '--all', '--quiet');

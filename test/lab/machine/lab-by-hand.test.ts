@@ -25,9 +25,9 @@ describe('labs of containers worked with by hand', function () {
     assert.equal(code, 2, output);
     assert.match(
       output,
-      /not in the machine's Docker: node 'theirs': image: acme\/appliance:7; node 'told'/,
+      /missing from the host's Docker: acme\/appliance:7 \(node 'theirs'\), \S+ \(node 'told'\)/,
     );
-    assert.match(output, /docker pull acme\/appliance:7; or image-pull-policy: IfNotPresent/);
+    assert.match(output, /docker pull acme\/appliance:7; or set image-pull-policy: IfNotPresent/);
     await machine().chaos('cleanup');
     assert.deepEqual((await machine().look())['containers'], before['containers']);
   });

@@ -106,7 +106,7 @@ describe('two ordinary users and root at work on one host', function () {
     await chaos(bob, 'lab', 'down');
     await chaos(root, 'lab', 'down');
     for (const user of [bob, root]) {
-      assert.match((await chaos(user, 'cleanup')).out, /nothing of ours is left/);
+      assert.match((await chaos(user, 'cleanup')).out, /nothing to clean up/);
       assert.deepEqual(await labsOf(user), []);
     }
     assert.deepEqual(
@@ -119,7 +119,7 @@ describe('two ordinary users and root at work on one host', function () {
     const [lab] = await labsOf(ann);
     ok(await host.run(ann, ['kill', '-KILL', String(lab?.pid)]));
     for (const user of [bob, root]) {
-      assert.match((await chaos(user, 'cleanup')).out, /nothing of ours is left/);
+      assert.match((await chaos(user, 'cleanup')).out, /nothing to clean up/);
     }
     assert.match((await chaos(ann, 'cleanup')).out, /removed .*chaos-labs\/duo/);
   });
@@ -158,7 +158,7 @@ describe('two ordinary users and root at work on one host', function () {
         const { code, err } = await host.chaos(user, 'check', directory);
         assert.equal(code, owner === user.name ? 0 : 64, err);
         if (owner !== user.name)
-          assert.match(err, new RegExp(`run.json is for user ${owner} alone`));
+          assert.match(err, new RegExp(`only user ${owner} can read .*run.json`));
       }
     }
   });

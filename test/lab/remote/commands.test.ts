@@ -35,7 +35,7 @@ describe('commands with --on', () => {
     run.child.stdin.write('\n');
     const { code, out } = await run.ended;
     assert.equal(code, 2, out);
-    assert.match(rack.json('out/report.json').verdict.judgement, /^the run was touched/);
+    assert.match(rack.json('out/report.json').verdict.judgement, /^the lab was changed manually/);
     await rack.nothingIsLeft();
   });
 
@@ -78,7 +78,7 @@ describe('commands with --on', () => {
     assert.ok(rack.list(THERE).includes('index.html'));
     assert.match(
       passed(await rack.chaos('replay home --on labhost --remote-reports none')).out,
-      /^same bytes/,
+      /^identical/,
     );
     assert.equal(runsThere().length, 1);
     assert.deepEqual(rack.leftBehind(), []);
@@ -92,7 +92,7 @@ describe('commands with --on', () => {
     refused(
       await rack.chaos('run two-nodes.yml --on labhost --out .'),
       64,
-      /\. is not empty and holds no run/,
+      /\. is not empty and is not a run directory/,
     );
     assert.deepEqual(runsThere(), []);
     edit('two-nodes.yml', 'link: wire', 'link: wier');
@@ -127,7 +127,7 @@ describe('commands with --on', () => {
     refused(
       await rack.chaos('lab down --on labhost'),
       64,
-      /labhost: no lab is up\n {2}hint: with --on labhost: chaos lab up/,
+      /labhost: no lab is running\n {2}hint: run with --on labhost: chaos lab up/,
     );
     await rack.nothingIsLeft();
   });
@@ -137,7 +137,7 @@ describe('commands with --on', () => {
       (await ready(terminal)).child.stdin.write('\x03');
       const { code, out } = await terminal.ended;
       assert.equal(code, 130, out);
-      assert.match(out, /interrupted: the engine heals and tears down/);
+      assert.match(out, /interrupted: clearing faults and stopping the lab/);
       assert.equal(outcomeOf('out'), 'inconclusive');
       await rack.nothingIsLeft();
     }
@@ -164,10 +164,10 @@ describe('commands with --on', () => {
       const directory = `${THERE}/${runsThere()[0]}`;
       assert.doesNotMatch(rack.read(`${directory}/host.ndjson`), /"interrupt"/);
       await rack.cut();
-      refused(await run.ended, 69, /the connection to labhost is lost: no heartbeat for 3 s/);
-      refused(await lab.ended, 69, /the connection to behind is lost/);
+      refused(await run.ended, 69, /lost the connection to labhost: no heartbeat for 3 s/);
+      refused(await lab.ended, 69, /lost the connection to behind/);
       await rack.nothingIsLeft();
-      assert.match(rack.read('junit.xml'), /<error .*is lost/);
+      assert.match(rack.read('junit.xml'), /<error .*lost the connection/);
       assert.deepEqual(rack.list('reports'), []);
       assert.equal(outcomeOf(directory), 'inconclusive');
       assert.equal(rack.json(`${directory}/report.json`).clean.outcome, 'clean');
@@ -185,8 +185,7 @@ describe('commands with --on', () => {
           rack.begin(`${endless()} --remote-reports none --ssh-config config --heartbeat 1h`),
         );
         kill(user, pattern);
-        if (what !== 'the command')
-          refused(await run.ended, 69, /the connection to labhost is lost/);
+        if (what !== 'the command') refused(await run.ended, 69, /lost the connection to labhost/);
         await rack.nothingIsLeft();
         assert.deepEqual(runsThere(), []);
       });
@@ -197,12 +196,12 @@ describe('commands with --on', () => {
       const loop = rack.begin(words);
       await loop.says(/pass {2}two-nodes seed 1/);
       kill('laptop', /carrier-main/);
-      refused(await loop.ended, 69, /is lost/);
+      refused(await loop.ended, 69, /lost the connection/);
       assert.match((await loop.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);
-      refused(await rack.chaos(`${words}:9`), 69, /cannot be reached/);
-      assert.match(passed(await rack.chaos(words)).err, /1 of 2 runs are kept/);
+      refused(await rack.chaos(`${words}:9`), 69, /cannot reach /);
+      assert.match(passed(await rack.chaos(words)).err, /1 of 2 runs already finished/);
       // nothing of a whole loop is taken for the result of the next
-      refused(await rack.chaos(`${words}:9`), 69, /cannot be reached/);
+      refused(await rack.chaos(`${words}:9`), 69, /cannot reach /);
       assert.equal(await rack.sh('laptop', 'find loop -name junit.xml'), '');
     });
   });
@@ -235,7 +234,7 @@ describe('commands with --on', () => {
         await rack.chaos('run two-nodes.yml --frames --on labhost --out /tmp/small'),
         69,
         /^chaos: no space left: \/tmp\/small\//m,
-        /not fetched: labhost:\/srv\/lab\/reports\/\d/,
+        /the run was not downloaded; it is in labhost:\/srv\/lab\/reports\/\d/,
       );
       assert.deepEqual(rack.list('/tmp/small'), []);
     });
@@ -256,7 +255,7 @@ describe('commands with --on', () => {
       refused(
         await rack.chaos(`attach ${id}x --on labhost`),
         64,
-        new RegExp(`has ended[^]*did you mean ${id}`),
+        new RegExp(`\\(ended\\)[^]*did you mean ${id}`),
       );
 
       const events = `${THERE}/${runsThere()[0]}/events.ndjson`;
@@ -264,25 +263,21 @@ describe('commands with --on', () => {
       const damaged = await rack.chaos('attach --on labhost');
       assert.match(
         damaged.err,
-        /are not those of its run: their digest is[^]*not all of it is fetched/,
+        /does not match the run: its checksum is[^]*some results were not downloaded/,
       );
       assert.deepEqual(rack.list(`reports/${id}/two-nodes-1`), []);
       await rack.sh('lab', `mv ~/events ${events}`);
 
       const { code, out } = await rack.chaos(`attach ${id} --on labhost --junit junit.xml`);
       assert.equal(code, 1);
-      assert.match(out, /^FAIL {2}fails seed 1[^]*1 other passed/);
+      assert.match(out, /^FAIL {2}fails seed 1[^]*1 other run passed/);
       assert.deepEqual(rack.list(`reports/${id}`), ['fails-1', 'two-nodes-1']);
       assert.match(rack.read('junit.xml'), /<failure/);
       assert.deepEqual(rack.leftBehind(), []);
 
       const results = () => rack.sh('laptop', 'find reports -name junit.xml');
       assert.notEqual(await results(), '');
-      refused(
-        await rack.chaos(`attach --on labhost:9 --out reports/${id}`),
-        69,
-        /cannot be reached/,
-      );
+      refused(await rack.chaos(`attach --on labhost:9 --out reports/${id}`), 69, /cannot reach /);
       assert.equal(await results(), '');
     });
 
@@ -290,13 +285,17 @@ describe('commands with --on', () => {
       passed(await rack.chaos(`${endless('real')} --detach --remote-reports none`));
       const left = await ready(rack.begin('attach --on labhost'));
       process.kill(-left.child.pid, 'SIGQUIT');
-      refused(await left.ended, 130, /it is still there: chaos attach \S+ --on labhost/);
+      refused(
+        await left.ended,
+        130,
+        /still on the lab host\. To reconnect: chaos attach \S+ --on labhost/,
+      );
       const lost = await ready(rack.begin('attach --on labhost'));
       kill('lab', /^sshd/);
-      refused(await lost.ended, 69, /is lost/, /it is still there/);
+      refused(await lost.ended, 69, /lost the connection/, /the job is still on the lab host/);
       const last = await ready(rack.begin('attach --on labhost --out out'));
       process.kill(-last.child.pid, 'SIGINT');
-      refused(await last.ended, 130, /interrupted: the engine heals/);
+      refused(await last.ended, 130, /interrupted: clearing faults/);
       assert.equal(outcomeOf('out'), 'inconclusive');
       await rack.nothingIsLeft();
     });
@@ -307,7 +306,7 @@ describe('commands with --on', () => {
           'run two-nodes.yml --driver containerlab --docker host --on labhost --detach',
         ),
         69,
-        /labhost: .*no daemon answers/,
+        /labhost: .*cannot connect to the Docker daemon/,
       );
       assert.deepEqual(rack.leftBehind(), []);
     });
@@ -318,7 +317,7 @@ describe('commands with --on', () => {
       refused(
         await rack.chaos('attach --on labhost --allow-inconclusive'),
         69,
-        /has ended before this run was done/,
+        /ended before this run finished/,
       );
       await rack.nothingIsLeft();
     });

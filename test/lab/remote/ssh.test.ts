@@ -56,7 +56,7 @@ describe('the way to a lab host', () => {
     configure('IdentitiesOnly yes', 'IdentityFile ~/work/%r');
     passed(await bySsh2('labhost', environment));
     configure('IdentitiesOnly yes', 'IdentityFile ~/work/other');
-    refused(await validate('labhost', environment), 69, /labhost does not let lab in/);
+    refused(await validate('labhost', environment), 69, /cannot log in to labhost as lab/);
   });
 
   it("is the system's ssh with a ProxyCommand, and for a key with a passphrase", async () => {
@@ -76,7 +76,7 @@ describe('the way to a lab host', () => {
     refused(
       await validate('labhost', typing('wrong')),
       69,
-      /^chaos: labhost does not let lab in: a wrong password/m,
+      /^chaos: cannot log in to labhost as lab: .*the password was wrong/m,
       /ssh-copy-id/,
     );
   });
@@ -110,7 +110,7 @@ describe('the way to a lab host', () => {
     refused(
       ended,
       69,
-      /the host key of behind has changed: .* not that of \S+\/known:1;/,
+      /the host key of behind has changed: .* does not match \S+\/known:1\. /,
       /ssh-keygen -R 127.0.0.1 -f/,
     );
     const [fingerprint] = /SHA256:\S+/.exec(
@@ -119,7 +119,7 @@ describe('the way to a lab host', () => {
     assert.ok(ended.err.includes(fingerprint));
     assert.ok(!rack.list('.').includes('asked'));
     know('labhost', 'labhost');
-    refused(await validate('behind'), 69, /the host key of jump has changed: .*known:2;/);
+    refused(await validate('behind'), 69, /the host key of jump has changed: .*known:2\. /);
   });
 
   it('refuses a key that is known and revoked', async () => {
@@ -132,14 +132,14 @@ describe('the way to a lab host', () => {
     refused(
       await rack.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml --json'),
       69,
-      /127.0.0.1:9 cannot be reached: .*refused/,
+      /cannot reach 127.0.0.1:9: .*refused/,
     );
-    assert.match(rack.read('junit.xml'), /<error .*cannot be reached/);
+    assert.match(rack.read('junit.xml'), /<error .*cannot reach /);
     configure('PubkeyAuthentication no', 'Host jump', 'Port 9');
-    refused(await validate('behind'), 69, /jump cannot be reached: .*refused/);
+    refused(await validate('behind'), 69, /cannot reach jump: .*refused/);
     configure('ConnectTimeout 1');
     await rack.cut();
-    refused(await validate('labhost'), 69, /labhost cannot be reached: no answer within 1 s/);
+    refused(await validate('labhost'), 69, /cannot reach labhost: no answer within 1 s/);
   });
 
   it('shows what a login waits for', async () => {
@@ -177,13 +177,13 @@ describe('the way to a lab host', () => {
       refused(
         await rack.chaos('doctor --on bare'),
         69,
-        /bare has no chaos; and no Node/,
+        /bare: chaos is not installed; Node is not installed/,
         /--install/,
       );
       refused(
         await rack.chaos('run two-nodes.yml --on old'),
         69,
-        /old has another version of chaos, 0\.0\.9 .* in \/srv\/old, where this is \d/,
+        /old: found chaos 0\.0\.9 .* in \/srv\/old, but this machine has \d/,
         /--install/,
       );
       assert.deepEqual(rack.list('/srv/new'), ['run']);
@@ -194,15 +194,15 @@ describe('the way to a lab host', () => {
       const { err } = passed(await rack.chaos('run two-nodes.yml --on bare --install --out there'));
       assert.match(
         err,
-        /installs chaos .* and Node[^]*embedded kernel[^]*images base@bookworm, engine@bookworm, linux@bookworm\n/,
+        /installing chaos .* and Node[^]*embedded kernel[^]*images base@bookworm, engine@bookworm, linux@bookworm\n/,
       );
-      assert.match(passed(await rack.chaos('replay there')).out, /^same bytes/);
+      assert.match(passed(await rack.chaos('replay there')).out, /^identical/);
       const again = passed(await rack.chaos('doctor two-nodes.yml --on bare --install'));
       assert.equal(again.err, '');
       assert.match(again.out, /^ok +embedded kernel .*boots$/m);
       assert.match(
         again.out,
-        /^ok +lab host +new@127.0.0.1:2202, by ssh2; this build is in \/srv\/new\//m,
+        /^ok +lab host +new@127.0.0.1:2202, using ssh2; chaos is installed in \/srv\/new\//m,
       );
       assert.deepEqual(rack.leftBehind('new'), []);
     });
@@ -213,7 +213,7 @@ describe('the way to a lab host', () => {
         refused(
           await rack.chaos('doctor --on bare --install'),
           69,
-          /bare: chaos cannot be installed in \S+: no space left/,
+          /bare: cannot install chaos in \S+: no space left/,
         );
         assert.equal(await rack.onHost('bare', 'ls -A /srv/new/.local/share'), '');
       } finally {
@@ -223,7 +223,7 @@ describe('the way to a lab host', () => {
 
     it('keeps no half of it when the connection is cut', async () => {
       const installing = rack.begin('doctor --on bare --install --heartbeat 3s');
-      await installing.says(/installs chaos/);
+      await installing.says(/installing chaos/);
       await rack.cut();
       installing.child.kill('SIGKILL');
       await until(() => assert.deepEqual(rack.list('/srv/new/.local/share'), []));

@@ -47,7 +47,7 @@ describe('finding the parts that made a run', () => {
     writeFileSync(join(layerPath(frr), 'file'), 'edited');
     await assert.rejects(find(), { message: /image frr@bookworm has changed since the run/ });
     rmSync(layerPath(frr), { recursive: true });
-    await assert.rejects(find(), { message: /image frr@bookworm is in no cache/ });
+    await assert.rejects(find(), { message: /image frr@bookworm is not in any cache/ });
   });
 
   describe('the kernel', () => {
@@ -70,7 +70,7 @@ describe('finding the parts that made a run', () => {
       writeFileSync(join(directory, 'linux'), 'edited');
       assert.throws(find, /has changed since the run/);
       rmSync(directory, { recursive: true });
-      assert.throws(find, /is in no cache/);
+      assert.throws(find, /is not in any cache/);
     });
   });
 });

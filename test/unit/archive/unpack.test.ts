@@ -98,7 +98,10 @@ describe('the archive of an exported run', () => {
 
   it('is rejected if it has data without end after its members', async () => {
     const tar = Buffer.concat([gunzipSync(await small()), Buffer.alloc(4 * 2 ** 20)]);
-    await assert.rejects(unpack(gzipSync(tar)), { code: 'invalid', message: /to no member/ });
+    await assert.rejects(unpack(gzipSync(tar)), {
+      code: 'invalid',
+      message: /data outside its members/,
+    });
   });
 
   it('stops unpacking when it is interrupted', async () => {
@@ -134,7 +137,7 @@ describe('the archive of an exported run', () => {
     'a directory over a symbolic link': [() => [link(), { name, type: 'directory' }], /twice/],
     'a hard link to the outside': [
       () => [link(), { name: `${name}2`, type: 'link', linkname: `${name}/file` }],
-      /hard link to no file/,
+      /hard link to a file that is not in the archive/,
     ],
     'a device': [() => [{ name, type: 'character-device', devmajor: 1, devminor: 3 }], /device/],
     'a named pipe': [() => [{ name, type: 'fifo' }], /special file/],

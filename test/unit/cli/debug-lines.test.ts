@@ -15,7 +15,7 @@ const replay = (changes) => ({
   ...changes,
 });
 const at4s = { atNs: 4e9, why: '' };
-const beforeReady = { atNs: 0, why: 'the end of its wait for ready', isBeforeReady: true };
+const beforeReady = { atNs: 0, why: 'the ready timeout', isBeforeReady: true };
 const comparison = {
   equal: 3,
   difference: { atNs: 2e9, stored: { t: 2e9, type: 'ready' }, replayed: undefined },
@@ -23,7 +23,7 @@ const comparison = {
 
 describe('the messages of chaos debug', () => {
   it('gives no time since ready for a run that never became ready', () => {
-    assert.equal(momentText(target(beforeReady)), 'the end of its wait for ready');
+    assert.equal(momentText(target(beforeReady)), 'the ready timeout');
     const [line] = heldLines(target(beforeReady), replay({ isReady: false }));
     assert.equal(line, 'The lab did not become ready. It keeps running in real time.');
   });

@@ -4,6 +4,10 @@ import { ChaosError } from '../../../src/errors.ts';
 import { parseArgv } from '../../../src/cli/parse-argv.ts';
 import { runOptions, settingsSchema, type RunSettings } from '../../../src/cli/run/run-settings.ts';
 import type { Command } from '../../../src/cli/command.ts';
+import { command as labUp } from '../../../src/cli/command/lab-up.ts';
+import { command as pcap } from '../../../src/cli/command/pcap.ts';
+import { completionScript } from '../../../src/cli/completion/script.ts';
+import { commandText } from '../../../src/cli/help.ts';
 
 const run: Command<RunSettings> = {
   name: 'run',
@@ -19,14 +23,14 @@ const refused: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
   [[], /FILE is missing/],
   [['x.yml', '--sede', '3'], /unknown option --sede/, /did you mean --seed\?/],
   [['x.yml', '--seed'], /--seed needs a value/],
-  [['x.yml', '--seed', 'abc'], /--seed: a whole number is expected, not "abc"/],
+  [['x.yml', '--seed', 'abc'], /--seed: expected a whole number, not "abc"/],
   [['x.yml', '--tag'], /--tag needs a value/],
   [['x.yml', '--seed', '-1'], /--seed/],
-  [['x.yml', '--seed', '1.5'], /--seed: a whole number/],
+  [['x.yml', '--seed', '1.5'], /--seed: expected a whole number/],
   [['x.yml', '--seed', '1', '--seed', '2'], /--seed is given more than once/],
   [['x.yml', '--kernel', 'embeded'], /--kernel: "embeded" is not one of/, /did you mean embedded/],
-  [['x.yml', '--set', 'loss'], /--set: NAME=VALUE/],
-  [['x.yml', '--jobs', '0'], /--jobs: at least 1/],
+  [['x.yml', '--set', 'loss'], /--set: expected NAME=VALUE/],
+  [['x.yml', '--jobs', '0'], /--jobs: must be at least 1/],
   [['x.yml', '-x'], /unknown option -x/],
   [['x.yml', '--quiet.loud'], /unknown option --quiet\.loud/],
 ];
@@ -79,5 +83,34 @@ describe('the arguments of a command', () => {
 
   it('take --no-faults as an option of its own, not as "faults: false"', () => {
     assert.equal(parseArgv(run, ['x', '--no-faults'])['no-faults'], true);
+  });
+});
+
+describe('one-letter options', () => {
+  for (const flag of ['-o', '--out']) {
+    for (const out of ['a.pcapng', '-']) {
+      it(`accepts chaos pcap ${flag} ${out}`, () => {
+        const expected = { run: 'fw', out, link: [], quiet: false };
+        assert.deepEqual(parseArgv(pcap, [flag, out, 'fw']), expected);
+      });
+    }
+  }
+
+  it('rejects both spellings of an option together', () => {
+    assert.throws(() => parseArgv(pcap, ['fw', '-o', 'a', '--out', 'b']), {
+      message: '--out is given more than once',
+    });
+  });
+
+  it('suggests a one-letter option with a single dash', () => {
+    assert.throws(() => parseArgv(labUp, ['--detach', 'x.yml']), { hint: 'did you mean -d?' });
+    assert.throws(() => parseArgv(pcap, ['fw', '--output', 'a']), { hint: 'did you mean --out?' });
+  });
+
+  it('shows both spellings in the help and in completion scripts', async () => {
+    const table = [{ name: 'pcap', about: '', load: () => Promise.resolve(pcap) }];
+    assert.match(commandText('pcap', pcap), /^ {2}-o, --out FILE /mu);
+    assert.match(await completionScript('bash', table), /words="-o --out /u);
+    assert.match(await completionScript('fish', table), / -s o -l out -r /u);
   });
 });

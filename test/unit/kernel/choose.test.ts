@@ -79,16 +79,16 @@ describe('chooseKernel', () => {
     assert.deepEqual([choice.kernel, choice.clock], ['embedded', 'real']);
     assert.match(
       choice.why,
-      /^the host's kernel has no devices of type vlan; the real clock was asked for/,
+      /^the host kernel has no devices of type vlan; requested with --clock real/,
     );
   });
 
   it('says what the host costs when it is asked for by name', async () => {
     const asked: KernelAsked = { kernel: 'host', clock: 'auto' };
     const beside = await chooseKernel(netem, asked, { host: able, embedded: built });
-    assert.match(beside.why, /in the embedded kernel idle time would be skipped/);
+    assert.match(beside.why, /the embedded kernel would skip idle time/);
     const alone = await chooseKernel(netem, asked, { host: able, embedded: undefined });
-    assert.equal(alone.why, 'asked for');
+    assert.equal(alone.why, 'as requested');
   });
 
   it('follows a clock that was asked for', async () => {
@@ -144,7 +144,7 @@ describe('chooseKernel', () => {
         { kernel: 'host', clock: 'warp' },
         able,
         built,
-        { code: 'usage', message: /real clock only/ },
+        { code: 'usage', message: /only supports real time/ },
       ],
       [
         'the embedded kernel before it is built',
@@ -165,7 +165,7 @@ describe('chooseKernel', () => {
         { kernel: 'embedded', clock: 'real' },
         able,
         { ...packaged, wires: false },
-        { code: 'cannot-run-here', message: /wires of a lab/, hint: 'chaos kernel build' },
+        { code: 'cannot-run-here', message: /which lab links need/, hint: 'chaos kernel build' },
       ],
       [
         'no kernel that could do it, with both ways out',

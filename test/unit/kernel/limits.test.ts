@@ -19,13 +19,13 @@ describe('shortages', () => {
   });
 
   const cases = [
-    [{ addressSpaceMb: 1953.1 }, /needs 2112 MB of address space, and ulimit -v allows 1953 MB/, /^ulimit -v 2162688 .*--as=2214592512/],
+    [{ addressSpaceMb: 1953.1 }, /needs 2112 MB of address space, but ulimit -v allows only 1953 MB/, /^ulimit -v 2162688 .*--as=2214592512/],
     [{ fileMb: 1000 }, /file of 2048 MB .*ulimit -f allows 1000 MB/, /^ulimit -f unlimited/],
-    [{ openFiles: 100 }, /164 open files, and ulimit -Hn allows 100/, /^ulimit -n 164/],
-    [{ processes: 5 }, /32 processes, and ulimit -u leaves this user 5/, /^ulimit -u unlimited/],
+    [{ openFiles: 100 }, /164 open files, but ulimit -Hn allows only 100/, /^ulimit -n 164/],
+    [{ processes: 5 }, /32 processes, but ulimit -u allows only 5 more/, /^ulimit -u unlimited/],
     [{ groupProcesses: 31 }, /pids\.max .* leaves 31/, /TasksMax/],
-    [{ groupMemoryMb: 511 }, /512 MB of memory, .*control group.* 511 MB/, /--memory/],
-    [{ machineMemoryMb: 100 }, /512 MB of memory, and the machine has 100 MB left/, /--jobs/],
+    [{ groupMemoryMb: 511 }, /512 MB of memory, .*cgroup.* 511 MB/, /--memory/],
+    [{ machineMemoryMb: 100 }, /512 MB of memory, but only 100 MB is available/, /--jobs/],
   ]; // prettier-ignore
   for (const [limit, what, fix] of cases)
     it(`names ${Object.keys(limit).join()}, what is needed and how to raise it`, () => {
@@ -43,6 +43,6 @@ describe('shortages', () => {
   it('asks for no file of memory on the host, and for descriptors of its engine', () => {
     assert.deepEqual(shortages(large, 'host', { ...none, fileMb: 1 }), []);
     const [found] = shortages(large, 'host', { ...none, openFiles: 1024 });
-    assert.match(found.what, /1864 open files, and ulimit -Hn allows 1024/);
+    assert.match(found.what, /1864 open files, but ulimit -Hn allows only 1024/);
   });
 });

@@ -51,7 +51,7 @@ describe('what the kernel answers when lab time stands still', () => {
   });
 
   it('says so when nobody answers', () => {
-    assert.match(said().culprit().culprit, /nobody answered/);
+    assert.match(said().culprit().culprit, /the guest did not respond/);
   });
 
   it('knows how far lab time went', () => {

@@ -50,7 +50,7 @@ describe('files on their way to or from a lab host', () => {
     writeFileSync(at('from', 'a'), 'long');
     const members = [...membersAt(at('from'), 'x')];
     writeFileSync(at('from', 'a'), 'l');
-    await assert.rejects(buffer(packed(members)), /a has changed while it was read/);
+    await assert.rejects(buffer(packed(members)), /a changed while it was being read/);
   });
 
   for (const [what, heads] of Object.entries({

@@ -19,7 +19,7 @@ describe('a channel to a lab host', () => {
   it('takes an end for no answer', async () => {
     const { home, far } = await connected();
     far.close();
-    await assert.rejects(home.next(), /has ended the conversation/);
+    await assert.rejects(home.next(), /closed the channel/);
   });
 
   it('holds a sender back until it is heard, or the connection is gone', async () => {

@@ -49,7 +49,7 @@ describe('what a lab binds comes into the directory of a run', () => {
 
     const said = boundNotices(topology).map(({ message }) => message);
     assert.equal(said.length, 1);
-    assert.match(said[0], /conf\/pipe is a socket, a pipe or a device of the machine/);
+    assert.match(said[0], /conf\/pipe is a socket, pipe or device, so it is not available/);
 
     const { directory, run } = fill(topology, 'run');
     const [node] = run.plan.topology.nodes;
@@ -137,7 +137,7 @@ describe('what a lab binds comes into the directory of a run', () => {
         {
           position,
           message: `binds of 'r1': ${path} is larger than 2 GiB`,
-          hint: 'bind the files that the node needs, not the directory that they are in',
+          hint: 'bind only the files that the node needs, not their whole directory',
         },
       ],
     });

@@ -87,7 +87,7 @@ describe('keepNights', () => {
     assert.deepEqual(removed, ['a']);
     assert.deepEqual(
       left.map(({ why }) => why),
-      ['the last failure of other', 'the last failure of flaky-wan'],
+      ['it is the last failure of other', 'it is the last failure of flaky-wan'],
     );
   });
 
@@ -123,7 +123,7 @@ describe('keepNights', () => {
     using _writer = lockRunDirectory(at('r1'));
     const { removed, left } = keep(1);
     assert.deepEqual(removed, []);
-    assert.deepEqual(new Set(left.map(({ why }) => why)), new Set(['somebody writes to it', 'it is not undone yet: chaos cleanup'])); // prettier-ignore
+    assert.deepEqual(new Set(left.map(({ why }) => why)), new Set(['another process is writing to it', 'its changes have not been undone yet (run chaos cleanup)'])); // prettier-ignore
     assert.ok(existsSync(at('r1/run.json')) && existsSync(at('r2/run.json')));
   });
 });

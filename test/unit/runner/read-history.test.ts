@@ -294,7 +294,7 @@ describe('the history of a directory', () => {
   it("leaves somebody else's index.html as it is", () => {
     addRun('a', 1);
     writeFileSync(at('index.html'), '<!doctype html><title>my site</title>');
-    assert.throws(() => writeIndex(top), /is not of chaos/);
+    assert.throws(() => writeIndex(top), /was not created by chaos/);
     assert.match(readFileSync(at('index.html'), 'utf8'), /my site/);
   });
 

@@ -100,11 +100,11 @@ describe('a run directory', () => {
       assert.throws(() => readRunFile(base.path()), {
         code: 'not-found',
         message: `${join(base.path(), 'run.json')} is for user root alone`,
-        hint: `sudo chaos ..., or read ${join(base.path(), 'report.html')}`,
+        hint: `use sudo chaos ..., or open ${join(base.path(), 'report.html')}`,
       });
       assert.throws(() => newDirectoryUnder(base.path(), 'run'), {
         code: 'cannot-run-here',
-        message: `${base.path()} is for runs of user root alone`,
+        message: `only user root can write runs to ${base.path()}`,
       });
     });
   });
@@ -130,17 +130,23 @@ describe('a run directory', () => {
   });
 
   it('is read again, or it is said what it is not', () => {
-    assert.throws(() => readRunFile(base.path()), /holds no run/);
+    assert.throws(() => readRunFile(base.path()), /is not a run directory/);
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/1"');
-    assert.throws(() => readRunFile(base.path()), /is not JSON: was it cut off/);
+    assert.throws(() => readRunFile(base.path()), /is not valid JSON; it may be truncated/);
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/9"}');
-    assert.throws(() => readRunFile(base.path()), /is no run of this version/);
+    assert.throws(
+      () => readRunFile(base.path()),
+      /is not a run file that this version of chaos can read/,
+    );
     for (const text of ['null', '5']) {
       writeFileSync(join(base.path(), 'run.json'), text);
-      assert.throws(() => readRunFile(base.path()), /is no run of this version/);
+      assert.throws(
+        () => readRunFile(base.path()),
+        /is not a run file that this version of chaos can read/,
+      );
     }
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/1"}');
-    assert.throws(() => readRunFile(base.path()), /holds no plan/);
+    assert.throws(() => readRunFile(base.path()), /contains no plan/);
     writeRunFile(base.path(), run('now'));
     assert.equal(readRunFile(base.path()).startedAt, 'now');
   });

@@ -9,7 +9,7 @@ describe('run refuses, in a message that says it all,', () => {
     ['an option that is nearly one', 'two-nodes', { seeds: 1 }, 'usage', /no option 'seeds'\nhint: did you mean seed\?/],
     ['a value that an option has not', 'two-nodes', { clock: 'wrap' }, 'usage', /^option clock of run: /],
     ['a parameter that the scenario has not', 'two-nodes', { set: { loss: 1 } }, 'usage', /no parameter 'loss'/],
-    ['to begin what is over', 'two-nodes', { signal: AbortSignal.abort() }, 'interrupted', /^ended before the run began: This operation was aborted$/],
+    ['to begin what is over', 'two-nodes', { signal: AbortSignal.abort() }, 'interrupted', /^aborted before the run started: This operation was aborted$/],
   ]; // prettier-ignore
   for (const [what, scenario, options, code, message] of refused)
     it(what, () => assert.rejects(run(scenario, options), { code, message }));

@@ -53,7 +53,7 @@ describe('what run gives', () => {
     const result = made(cut);
     assert.equal(result.verdict.outcome, 'inconclusive');
     const [check] = result.checks;
-    const why = /nothing can be said of the (check|measure) .*\nINCONCLUSIVE {2}flaky-wan: /;
+    const why = /the (check|measure) .* has no reliable result\nINCONCLUSIVE {2}flaky-wan: /;
     assert.throws(() => result.check(check.name), why);
     assert.throws(() => result.measure('dual-master[bursts]'), why);
     assert.throws(() => result.measure('dual-mastr[bursts]'), /did you mean/);

@@ -32,13 +32,13 @@ describe('where chaos serve listens', () => {
     ): void => {
       assert.throws(() => listenAt(listen, port), { code: 'usage', message });
     };
-    refused(undefined, '65536', /--port: "65536" is no port/);
-    refused(undefined, '80x', /--port: "80x" is no port/);
-    refused('0.0.0.0:', undefined, /--listen: "" is no port/);
-    refused('0.0.0.0:1', '2', /both name a port/);
-    refused('8642', undefined, /"8642" is no address/);
-    refused('http://x/', undefined, /is no address/);
-    refused('[1.2.3.4]', undefined, /is no address/);
-    refused('a b', undefined, /is no address/);
+    refused(undefined, '65536', /--port: "65536" is not a valid port/);
+    refused(undefined, '80x', /--port: "80x" is not a valid port/);
+    refused('0.0.0.0:', undefined, /--listen: "" is not a valid port/);
+    refused('0.0.0.0:1', '2', /already has a port/);
+    refused('8642', undefined, /"8642" is not a valid address/);
+    refused('http://x/', undefined, /is not a valid address/);
+    refused('[1.2.3.4]', undefined, /is not a valid address/);
+    refused('a b', undefined, /is not a valid address/);
   });
 });

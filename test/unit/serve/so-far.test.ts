@@ -18,7 +18,7 @@ describe('a run that goes on', () => {
       });
       const shown = soFar(report, result);
       assert.equal(shown.verdict.outcome, 'inconclusive');
-      assert.equal(shown.verdict.reason, 'the run is still going on');
+      assert.equal(shown.verdict.reason, 'the run is still in progress');
       assert.equal(shown.verdict.answer, undefined);
       for (const { outcome } of shown.checks) assert.match(outcome, /^(?:fail|inconclusive)$/);
       assert.ok(shown.notes.every((note) => !note.startsWith('It is not known')));

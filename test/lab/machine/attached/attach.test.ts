@@ -105,9 +105,9 @@ describe('a lab that runs already', function () {
     sayCode(plan, 0);
     assert.match(
       plan.stdout,
-      /attached {2}lab ring runs already: nothing is deployed or destroyed/,
+      /attached {2}lab ring is already running: chaos does not deploy or destroy it/,
     );
-    assert.match(plan.stdout, /r3:eth2: no delay, jitter or rate there: r3:eth2 has a root qdisc of its own \(pfifo 7:\), which is kept/); // prettier-ignore
+    assert.match(plan.stdout, /r3:eth2: delay, jitter and rate are not supported: r3:eth2 already has a root qdisc \(pfifo 7:\), which chaos does not replace/); // prettier-ignore
     assert.deepEqual(await look(), untouched);
   });
 
@@ -117,7 +117,7 @@ describe('a lab that runs already', function () {
     const report = await reportOf('/root/faults');
     assertHeld(report, done);
     assert.equal(report.run.driver, 'attach');
-    assert.ok(report.notes.some((note) => note.startsWith('Lab ring runs already')));
+    assert.ok(report.notes.some((note) => note.startsWith('Lab ring is already running')));
     const doses = report.faults.flatMap((fault) =>
       fault.doses.map((dose) => ({ step: fault.step, ...dose })),
     );
@@ -135,7 +135,7 @@ describe('a lab that runs already', function () {
 
   it('is as it was after Ctrl-C in a fault', async () => {
     const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/long');
-    await run.says(/staticd .* stand still/);
+    await run.says(/staticd .* paused \(/);
     await actsInR1();
     await run.signal('SIGINT');
     assert.equal((await run.ended).code, 130);
@@ -145,7 +145,7 @@ describe('a lab that runs already', function () {
 
   it('is as it was after its runner was killed in a fault', async () => {
     const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/killed');
-    await run.says(/staticd .* stand still/);
+    await run.says(/staticd .* paused \(/);
     await actsInR1();
     await run.signal('SIGKILL');
     await run.ended;
@@ -175,7 +175,7 @@ describe('a lab that runs already', function () {
       ...['/node/node', '/opt/chaos/dist/cli/main.js', 'run', `${HERE}/long.yml`, '--verbose'],
       ...['--on', 'root@127.0.0.1', '--heartbeat', '10s'],
     );
-    await run.says(/staticd .* stand still/);
+    await run.says(/staticd .* paused \(/);
     await actsInR1();
     await must(
       'nft',
@@ -199,15 +199,18 @@ recovery: 1s
     await machine().write('/root/wrong.yml', scenario('rign'));
     const wrong = await machine().chaos('validate', '/root/wrong.yml');
     sayCode(wrong, 69);
-    assert.match(wrong.output, /there is no lab 'rign'; here run: ring/);
+    assert.match(wrong.output, /lab 'rign' was not found; running labs: ring/);
     await machine().write('/root/right.yml', scenario('ring'));
     const other = await machine().chaos('run', '/root/right.yml', '--driver', 'containerlab');
     sayCode(other, 64);
-    assert.match(other.output, /--driver containerlab: lab 'ring' runs already/);
+    assert.match(other.output, /--driver containerlab: lab 'ring' is already running/);
     await must('docker', 'pause', 'clab-ring-r2');
     const paused = await machine().chaos('validate', '/root/right.yml');
     await must('docker', 'unpause', 'clab-ring-r2');
     sayCode(paused, 69);
-    assert.match(paused.output, /not all of lab 'ring' runs: clab-ring-r2 \(paused\)/);
+    assert.match(
+      paused.output,
+      /some containers of lab 'ring' are not running: clab-ring-r2 \(paused\)/,
+    );
   });
 });

@@ -62,7 +62,7 @@ describe('chaos lab import', () => {
     const to = join(directory, 'mine.clab.yml');
     assert.equal(await command.run({ file, to }, io), 0);
     assert.match(readFileSync(to, 'utf8'), /^name: from-netlab$/m);
-    assert.throws(() => command.run({ file, to }, io), /is there already/);
+    assert.throws(() => command.run({ file, to }, io), /already exists/);
     assert.throws(
       () => command.run({ file, to: join(tmpdir(), 'elsewhere.clab.yml') }, io),
       (error) => error instanceof ChaosError && error.code === 'usage',

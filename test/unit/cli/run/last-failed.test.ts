@@ -75,7 +75,7 @@ describe('--last-failed', () => {
   });
 
   it('says that there was nothing, or no night at all', async () => {
-    await assert.rejects(failedCells(settings(), io), /there is no run in /);
+    await assert.rejects(failedCells(settings(), io), /there are no runs in /);
     make('a', 1, { outcome: 'fail' });
     make('b', 2, { outcome: 'pass' });
     assert.deepEqual((await failedCells(settings(), io)).cells, []);
@@ -121,6 +121,9 @@ describe('--last-failed', () => {
     const own = await failedCells(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
     assert.equal(own.cells.length, 1);
     assert.equal(own.settings.out, join(directory.path(), 'two-nodes-1'));
-    await assert.rejects(failedCells(settings({ seeds: '1..3' }), io), /no --seeds$/u);
+    await assert.rejects(
+      failedCells(settings({ seeds: '1..3' }), io),
+      /--seeds cannot be used with --last-failed/u,
+    );
   });
 });

@@ -48,7 +48,7 @@ describe('a run as it goes on', () => {
       text,
       /^▸ {2}deaf {6} 0m\d\ds of 0m4\ds {2}gw\.masters = 2; not users-a\.ok; not users-b\.ok$/m,
     );
-    assert.match(text, /^ {3}7m20s of about 8m\d\ds; .* gone, about .* to go$/m);
+    assert.match(text, /^ {3}7m20s of about 8m\d\ds; .* elapsed, about .* left$/m);
     assert.ok(
       seen()
         .slice(3)
@@ -56,7 +56,7 @@ describe('a run as it goes on', () => {
     );
     for (const message of messages.slice(until(440).length)) progress.message(message);
     progress[Symbol.dispose]();
-    assert.doesNotMatch(seen().join('\n'), /▸|to go/);
+    assert.doesNotMatch(seen().join('\n'), /▸| left/);
     assert.equal(seen().filter((line) => line.startsWith('•')).length, 4);
   });
 
@@ -140,9 +140,9 @@ describe('several runs as they go on', () => {
     assert.ok(seen().includes('an image is made'));
     const text = seen().join('\n');
     assert.match(text, /^▸ {2}flaky-wan seed 2 {2}7m20s of about 8m\d\ds {2}deaf$/m);
-    assert.match(text, /^ {3}1 of 3 runs done; .* gone, about .* to go$/m);
+    assert.match(text, /^ {3}1 of 3 runs done; .* elapsed, about .* left$/m);
     two[Symbol.dispose]();
     board[Symbol.dispose]();
-    assert.doesNotMatch(seen().join('\n'), /▸|to go/);
+    assert.doesNotMatch(seen().join('\n'), /▸| left/);
   });
 });

@@ -38,7 +38,7 @@ describe('what is not as it was in a lab that runs already', () => {
     const rules = (...lines: readonly string[]): ReadonlyMap<string, NodeState> =>
       lab({ a: { rules: lines } });
     const changes = changesOfNodes([rules('drop', 'accept')], [rules('accept', 'drop')]);
-    assert.deepEqual(changes, ['a: rules: in another order']);
+    assert.deepEqual(changes, ['a: rules: the order has changed']);
   });
 
   it('is that a container has ended, and nothing else of it', () => {

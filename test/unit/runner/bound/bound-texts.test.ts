@@ -24,14 +24,14 @@ describe('configurations that a lab gives to its nodes', () => {
 
   for (const [how, bytes] of [
     ['with a byte-order mark', Buffer.from(`\uFEFF${TEXT}`)],
-    ['with line ends of Windows', Buffer.from(WINDOWS)],
-    ['with a byte-order mark and with line ends of Windows', Buffer.from(`\uFEFF${WINDOWS}`)],
-    ['as UTF-16 and with line ends of Windows', Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le')],
+    ['with Windows line endings', Buffer.from(WINDOWS)],
+    ['with a byte-order mark and with Windows line endings', Buffer.from(`\uFEFF${WINDOWS}`)],
+    ['as UTF-16 and with Windows line endings', Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le')],
     ['as UTF-16', Buffer.from(TEXT, 'utf16le')],
   ]) {
     it(`are given as daemons read them when they are saved ${how}`, () => {
       const found = inNode(bytes, '/etc/keepalived/keepalived.conf');
-      assert.equal(found.said, `${how}: the node gets it as UTF-8 with line ends of Linux`);
+      assert.equal(found.said, `${how}; the node receives it as UTF-8 with Unix line endings`);
       assert.equal(found.bytes.toString(), TEXT);
     });
   }
@@ -39,7 +39,10 @@ describe('configurations that a lab gives to its nodes', () => {
   it('are left as they are in another code page, which is said', () => {
     const latin1 = Buffer.from(TEXT, 'latin1');
     const found = inNode(latin1, '/etc/frr/frr.conf');
-    assert.match(found.said, /^in another code page .*: the node gets it as it is$/);
+    assert.match(
+      found.said,
+      /^in an encoding other than UTF-8 .*; the node receives it unchanged$/,
+    );
     assert.deepEqual(found.bytes, latin1);
   });
 
@@ -55,7 +58,7 @@ describe('configurations that a lab gives to its nodes', () => {
     for (const first of ['#!/bin/sh\r\n', '']) {
       const script = inNode(Buffer.from(`${first}echo up\r\n`), '/start.sh');
       assert.equal(script.bytes.toString(), `${first.replace('\r', '')}echo up\n`);
-      assert.match(script.said, /^with line ends of Windows:/);
+      assert.match(script.said, /^with Windows line endings;/);
     }
   });
 

@@ -42,7 +42,7 @@ describe('what the files of a lab do nothing of', () => {
 
     const bound = `binds: [${script}:${script}]`;
     assert.deepEqual(said({ exec: [[script]] }), [
-      `${script} is on this machine and not in the node: ${bound}`,
+      `${script} exists on this machine but not in the node; add ${bound}`,
     ]);
     const plan = (binds) => ({
       topology: { nodes: [nodeOf({ binds })] },

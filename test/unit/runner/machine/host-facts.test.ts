@@ -62,7 +62,7 @@ describe('how the machine is set', () => {
     const mounted = { ...before, mount: ['/mnt/backup ext4 /dev/sdb1 rw'] };
     assert.deepEqual(changesOfHost(mounted, { ...mounted, mount: [] }), []);
     const { route: _, ...unread } = before;
-    assert.match(changesOfHost(before, unread).join(), /^\? route: .* not afterwards$/);
+    assert.match(changesOfHost(before, unread).join(), /^\? route: .* not after it$/);
   });
 
   it('sees each kind of change that a run could make, in a namespace of our own', function () {
