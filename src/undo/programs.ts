@@ -62,7 +62,7 @@ export async function startPrograms(
     }
     const found = await runAgain(program, node, engine, running);
     running.push(found.pid);
-    shown.add(`${processName(found)} restarted`);
+    shown.add(`${processName(found)} is running again`);
   }
   return `${node.name}: ${[...shown].join(', ')}`;
 }

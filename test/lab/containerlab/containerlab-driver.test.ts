@@ -94,7 +94,7 @@ describe('--driver containerlab', function () {
   it('refuses the warp clock and the host by name', async () => {
     const warp = await chaosRun('scenarios/two-nodes.yml', ...CONTAINERS, '--clock', 'warp');
     assert.equal(warp.code, 69);
-    assert.match(warp.output, /Docker stands still in the warp clock/);
+    assert.match(warp.output, /Docker cannot run with the warp clock/);
     const host = await chaosRun(
       'scenarios/two-nodes.yml',
       '--driver',
@@ -105,7 +105,10 @@ describe('--driver containerlab', function () {
     // nothing has been started yet: containerlab would give up in the middle of it
     if (!existsSync('/proc/modules')) {
       assert.equal(host.code, 69);
-      assert.match(host.output, /no \/proc\/modules, without which containerlab gives up/);
+      assert.match(
+        host.output,
+        /containerlab needs \/proc\/modules, which this machine does not have/,
+      );
     }
   });
 });

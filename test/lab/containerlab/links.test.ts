@@ -44,18 +44,18 @@ describe('ends of links that are not another node', function () {
     assert.deepEqual(
       lab.notHonoured.map(({ node, key, message }) => `${node ?? ''} ${key}: ${message}`),
       [
-        'ovs kind: a Linux bridge stands in for Open vSwitch',
+        'ovs kind: using a Linux bridge instead of Open vSwitch',
         ...['a', 'b'].map(
           (node) =>
-            `${node} links: 'eth3' leads out of the lab (macvlan): the nodes there reach each other over the switch 'macvlan-eth0', nobody else answers`,
+            `${node} links: 'eth3' is an external link (macvlan): the nodes on it are connected through the switch 'macvlan-eth0', but outside hosts are unreachable`,
         ),
         ...['a', 'b'].map(
           (node) =>
-            `${node} links: 'eth4' leads out of the lab (mgmt-net): the nodes there reach each other over the switch 'mgmt-lan', nobody else answers`,
+            `${node} links: 'eth4' is an external link (mgmt-net): the nodes on it are connected through the switch 'mgmt-lan', but outside hosts are unreachable`,
         ),
         ...['eth1 host', 'eth2 macvlan', 'eth3 vxlan'].map((each) => {
           const [name = '', type = ''] = each.split(' ');
-          return `alone links: '${name}' leads out of the lab (${type}): the interface is there, nobody answers; for a neighbour, add a node`;
+          return `alone links: '${name}' is an external link (${type}): the interface exists but has no peer; add a node if it needs a neighbor`;
         }),
       ],
     );

@@ -88,7 +88,7 @@ describe('packages from a Debian mirror that changes', function () {
   it('rejects another file of a locked version', async () => {
     server.publish({ main: [lib[1]] });
     const lab = [{ ...lib[1], sha256: 'a'.repeat(64) }];
-    await assert.rejects(add(['lib'], { lab }), /other files than the locked ones/);
+    await assert.rejects(add(['lib'], { lab }), /do not match their locked checksums/);
   });
 
   describe('with the opt-in to snapshots', () => {

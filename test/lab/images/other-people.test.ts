@@ -159,7 +159,7 @@ describe('images of other people', function () {
     const { env, store } = newCache();
     const { code, stderr } = chaos(['images', 'pull', other], work, { env });
     assert.equal(code, 69, stderr);
-    assert.match(stderr, /is for linux\/s390x/);
+    assert.match(stderr, /is built for linux\/s390x/);
     assertEmpty(store, env);
   });
 

@@ -96,7 +96,10 @@ describe('the store of images', () => {
     assert.equal(existsSync(store('layers', used, ATTRIBUTES_FILE)), false);
     assert.equal(lstatSync(store('layers', used, 'bin', 'tool')).mode & 0o7777, 0o4755);
     assert.equal(existsSync(store('layers', changed)), false);
-    assert.match(said.join('\n'), /is not what it was: .* acme\/changed/);
+    assert.match(
+      said.join('\n'),
+      /because it was modified; affected images: (?:.* )?acme\/changed/,
+    );
     execFileSync('rm', ['-r', store('layers', used)]);
     assertHarmless(0);
   });
@@ -153,13 +156,13 @@ describe('the store of images', () => {
     const file = archiveOf(treeOf('acme/tool:1', digest));
     const { code, stderr } = chaos(['images', 'import', file], work.path(), { env: environment() });
     assert.equal(code, 0, stderr);
-    assert.match(stderr, new RegExp(`acme/tool:1 is there, and replaces ${before}`));
+    assert.match(stderr, new RegExp(`acme/tool:1 is ready and replaces ${before}`));
   });
 
   const refused: readonly (readonly [string, RegExp, (digest: string) => void])[] = [
     [
       'a layer that is a link',
-      /images\.tar: layer [0-9a-f]{16} is no directory/,
+      /images\.tar: layer [0-9a-f]{16} is not a directory/,
       (digest) => {
         execFileSync('mv', [join(work.path(), digest), join(work.path(), 'elsewhere')]);
         symlinkSync(join(work.path(), 'elsewhere'), join(work.path(), digest));
@@ -167,22 +170,22 @@ describe('the store of images', () => {
     ],
     [
       'a list that is a link',
-      /images\.tar: chaos-images\.json is no file/,
+      /images\.tar: chaos-images\.json is not a regular file/,
       () => symlinkSync('/etc/passwd', join(work.path(), CONTENTS)),
     ],
     [
       'a list that is none',
-      /images\.tar: chaos-images\.json is not as chaos images export writes it/,
+      /images\.tar: chaos-images\.json is not in the format of chaos images export/,
       () => writeFileSync(join(work.path(), CONTENTS), 'root:x:0:0'),
     ],
     [
       'a layer that has been changed',
-      /images\.tar: layer [0-9a-f]{16} has been changed: it is [0-9a-f]{16}/,
+      /images\.tar: layer [0-9a-f]{16} was modified: its digest is now [0-9a-f]{16}/,
       (digest) => writeFileSync(join(work.path(), digest, 'more'), ''),
     ],
     [
       'attributes of a file outside of it',
-      /images\.tar: \.chaos-attributes\.json: "\.\.\/x" is not as chaos writes it/,
+      /images\.tar: \.chaos-attributes\.json: invalid entry "\.\.\/x"/,
       (digest) =>
         writeFileSync(join(work.path(), digest, ATTRIBUTES_FILE), '{"../x":{"mode":"100644"}}'),
     ],

@@ -24,7 +24,7 @@ describe('two corosync nodes with a floating address, when they do not hear each
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.equal(measure(report, 'twice'), 0);
-    assert.match(run.logs[0] ?? '', /turned off and on by node-a/);
+    assert.match(run.logs[0] ?? '', /power-cycled by node-a/);
     assert.equal(onlyReport(await cut('two-nodes', 'fencing')).digest, report.digest);
   });
 

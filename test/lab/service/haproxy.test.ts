@@ -30,8 +30,8 @@ describe('haproxy in front of Redis, in the warp clock', function () {
     assert.deepEqual(
       failed.map(({ name }) => name),
       [
-        'the site that is cut off loses the orders of a few seconds, not more',
-        'the other site loses those of a second, not more',
+        'the isolated site loses at most 10 s of writes',
+        'the other site loses at most 1 s of writes',
       ],
     );
     assert.ok(measure(report, 'span-a') > 30_000);

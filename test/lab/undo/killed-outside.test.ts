@@ -212,11 +212,11 @@ describe('a run that acts outside a sandbox and is killed', function () {
     const left = cleanup('--dry-run');
     const steps = left.split('\n').filter((line) => line.startsWith('would undo'));
     const text = cleanup();
-    const undid = text.split('\n').filter((line) => line.startsWith('undid of'));
+    const undid = text.split('\n').filter((line) => line.startsWith('undone for'));
     // an undo step of a file that is in the way of another tells nothing
     assert(undid.length <= steps.length, `${when}: ${left} ${text}`);
     assert.equal(undid.length > 0, steps.length > 0, `${when}: ${left} ${text}`);
-    assert.match(cleanup(), /^nothing of ours is left/, when);
+    assert.match(cleanup(), /^nothing to clean up/, when);
   }
 
   function cleanup(...options: readonly string[]): string {

@@ -64,7 +64,7 @@ describe('frames that the room sends', function () {
   it('are said in the read-back, and counted on as long as the step goes on', async () => {
     const edge = await lab.edge('on', [send({ perSecond: 0.5 })]);
     assert.deepEqual(edge.inForce, [
-      { link: 'l1', direction: 'a>b', readBack: 'as built; sends 0.5/s of 100 bytes' },
+      { link: 'l1', direction: 'a>b', readBack: 'no faults; sends 0.5/s of 100 bytes' },
     ]);
     await lab.edge('off', []);
     await storm([send()], 100e6);

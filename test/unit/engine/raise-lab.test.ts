@@ -23,8 +23,8 @@ describe('the end of a lab', () => {
     assert.deepEqual(
       said.map((message) => message.type === 'progress' && message.text),
       [
-        'the lab did not end in good order: no daemon',
-        'the wire room did not end in good order: no thread',
+        'the lab did not shut down cleanly: no daemon',
+        'the link namespace did not shut down cleanly: no thread',
       ],
     );
   });

@@ -24,7 +24,7 @@ describe('a directory that a user named', () => {
     for (const name of ['file', 'file/a', 'file/a/b']) {
       assert.throws(() => makeDirectory(join(base.path(), name)), {
         code: 'usage',
-        message: `${join(base.path(), 'file')} is a file, and no directory`,
+        message: `${join(base.path(), 'file')} is a file, not a directory`,
       });
     }
   });
@@ -32,7 +32,8 @@ describe('a directory that a user named', () => {
   it('is refused where none can be made, and does not try for ever', () => {
     assert.throws(() => makeDirectory('/proc/no-such/a'), {
       code: 'cannot-run-here',
-      message: /\/proc\/no-such\/a cannot be made \(\/proc\/no-such\): no directory/,
+      message:
+        /cannot create the directory \/proc\/no-such\/a \(\/proc\/no-such\): directories cannot/,
     });
   });
 
@@ -40,7 +41,7 @@ describe('a directory that a user named', () => {
     symlinkSync('loop', join(base.path(), 'loop'));
     assert.throws(() => makeDirectory(join(base.path(), 'loop/a')), {
       code: 'usage',
-      message: /circle/,
+      message: /symbolic link loop/,
     });
     const long = join(base.path(), 'a'.repeat(300));
     assert.throws(() => makeDirectory(long), { code: 'usage', message: /too long/ });

@@ -56,7 +56,7 @@ describe('what is trusted because of its owner', () => {
       [UNKNOWN, String(UNKNOWN)],
     ] as const) {
       chownSync(at('labs'), owner, owner);
-      const said = new RegExp(`labs is a directory of user ${name}, and not used`);
+      const said = new RegExp(`cannot use .*labs: it is a directory owned by user ${name}`);
       assert.throws(
         () => makeOwnDirectory(at('labs')),
         refusal(said, `mv ${at('labs')} ${at('labs')}.old`),
@@ -69,10 +69,10 @@ describe('what is trusted because of its owner', () => {
     asRoot(this);
     chmodSync(base.path(), 0o1777);
     mkdirSync(at('labs'));
-    const error = refusal(/of user root/, 'export XDG_RUNTIME_DIR=$(mktemp -d)');
+    const error = refusal(/owned by user root/, 'export XDG_RUNTIME_DIR=$(mktemp -d)');
     assert.throws(() => asUser(UNKNOWN, () => makeOwnDirectory(at('labs'))), error);
     chownSync(base.path(), UNKNOWN, UNKNOWN);
-    const own = refusal(/of user root/, `mv ${at('labs')} ${at('labs')}.old`);
+    const own = refusal(/owned by user root/, `mv ${at('labs')} ${at('labs')}.old`);
     assert.throws(() => asUser(UNKNOWN, () => makeOwnDirectory(at('labs'))), own);
   });
 
@@ -80,21 +80,21 @@ describe('what is trusted because of its owner', () => {
     mkdirSync(at('real'), { mode: 0o700 });
     writeFileSync(at('real/run'), '', { mode: 0o600 });
     symlinkSync(at('real'), at('labs'));
-    assert.throws(() => makeOwnDirectory(at('labs')), /labs is a link of user/);
+    assert.throws(() => makeOwnDirectory(at('labs')), /labs: it is a link owned by user/);
     assert.deepEqual(namesOfOurs(at('labs')), []);
     symlinkSync('run', at('real/link'));
     assert.deepEqual(namesOfOurs(at('real')), ['run']);
     symlinkSync('real/run', at('journal'));
     linkSync(at('real/run'), at('second'));
     for (const name of ['journal', 'second']) {
-      assert.throws(() => openOwnFile(at(name), constants.O_RDONLY), /is a link of user/);
+      assert.throws(() => openOwnFile(at(name), constants.O_RDONLY), /is a link owned by user/);
     }
   });
 
   it('is no directory of ours that others write to', () => {
     mkdirSync(at('labs'));
     chmodSync(at('labs'), 0o777);
-    const error = refusal(/other users may write to .*labs/, `chmod go-w ${at('labs')}`);
+    const error = refusal(/labs is writable by other users/, `chmod go-w ${at('labs')}`);
     assert.throws(() => makeOwnDirectory(at('labs')), error);
     assert.throws(() => namesOfOurs(at('labs')), error);
   });

@@ -61,11 +61,15 @@ describe('the text of a file', () => {
     [
       'UTF-16 that is cut off',
       Buffer.from(`\uFEFFab\nc`, 'utf16le').subarray(0, 9),
-      /:2:1: UTF-16LE that is damaged here/,
+      /:2:1: invalid UTF-16LE data/,
     ],
-    ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 97, 0, 0, 0]), /:1:1: the file is UTF-32/],
+    ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 97, 0, 0, 0]), /:1:1: the file is encoded as UTF-32/],
     ['a workbook', Buffer.from('PK\x03\x04\x14\0\x80', 'latin1'), /:1:1: .*\.xlsx[^]*as CSV/],
-    ['a NUL', Buffer.from('ab\nc\0d and more'), /:2:2: a NUL byte/],
+    [
+      'a NUL',
+      Buffer.from('ab\nc\0d and more'),
+      /:2:2: this is not a text file: it contains a NUL byte/,
+    ],
   ] as const) {
     it(`is refused by its name: ${what}`, () => {
       const [said = ''] = problemsOf(bytes);
@@ -86,11 +90,11 @@ describe('a file that a user names', () => {
     const cases = [
       [at('none'), /^the lab \S+none does not exist$/],
       [at('directory'), /directory is a directory$/],
-      [at('pipe'), /pipe is a named pipe, and no file$/],
-      [at('circle'), /circle is a symbolic link that goes round in a circle$/],
-      [at('file/below'), /below does not exist: a part of its path is a file$/],
-      [at('x'.repeat(300)), /has too long a name$/],
-      ['/dev/zero', /\/dev\/zero is a device, and no file$/],
+      [at('pipe'), /pipe is a named pipe, not a regular file$/],
+      [at('circle'), /circle is a symbolic link loop$/],
+      [at('file/below'), /below does not exist: part of its path is a file, not a directory$/],
+      [at('x'.repeat(300)), /has a name that is too long$/],
+      ['/dev/zero', /\/dev\/zero is a device, not a regular file$/],
     ] as const;
     for (const [path, message] of cases) {
       assert.throws(
@@ -118,7 +122,7 @@ describe('a file that a user names', () => {
     const read = fileError(cause, { does: 'read', what: 'the lab' });
     assert.deepEqual(
       [read?.code, read?.message],
-      ['not-found', 'the lab /x is not permitted to this user'],
+      ['not-found', 'the lab /x is not accessible: permission denied'],
     );
     assert.equal(fileError(cause, { does: 'write' })?.code, 'cannot-run-here');
   });

@@ -11,7 +11,7 @@ describe('a map of images', () => {
   it('refuses a name that no node has, with the near one', () => {
     const images = new ImageMap({ 'frr-shh': 'frr' });
     images.map('frr-ssh');
-    const refused = { code: 'usage', message: /has the image 'frr-shh'/, hint: /frr-ssh/ };
+    const refused = { code: 'usage', message: /uses the image 'frr-shh'/, hint: /frr-ssh/ };
     assert.throws(() => images.requireUsed('a.clab.yml'), refused);
   });
 });

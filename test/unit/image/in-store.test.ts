@@ -24,6 +24,6 @@ describe('a store that another process has', () => {
     );
     closeSync(other);
     assert.equal(looks, 2);
-    assert.deepEqual(said, ['somebody else is making images: waiting for them']);
+    assert.deepEqual(said, ['waiting for another process that is building images']);
   });
 });

@@ -38,7 +38,7 @@ describe('the lock of packages that a lab adds', () => {
     assert.deepEqual(readLabLock(lab), { file, packages: {} });
     const said = [];
     writeLabLock(locked, (line) => said.push(line));
-    assert.match(said.join(), /pair\.clab\.lock\.json has their versions/);
+    assert.match(said.join(), /locked the package versions in .*pair\.clab\.lock\.json/);
     const read = readLabLock(lab);
     assert.deepEqual(read, locked);
     assert.deepEqual(Object.keys(lockedIn(read, 'bookworm')), ['haproxy', 'zsh']);

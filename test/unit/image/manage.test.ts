@@ -22,8 +22,8 @@ describe('an image that is here', () => {
   });
 
   it('is none of another release or tag; a near one is said', () => {
-    assert.throws(() => found('frr'), /frr is not here/);
-    assert.throws(() => found('keepalived+haproxy@trixie'), /not here/);
-    assert.throws(() => found('quay.io/frrouting/frr'), /not here/);
+    assert.throws(() => found('frr'), /frr was not found/);
+    assert.throws(() => found('keepalived+haproxy@trixie'), /was not found/);
+    assert.throws(() => found('quay.io/frrouting/frr'), /was not found/);
   });
 });

@@ -118,7 +118,7 @@ describe(`${ATTRIBUTES_FILE}`, () => {
   };
   for (const [what, value] of Object.entries(wrong)) {
     it(`is refused with ${what}`, () => {
-      assert.throws(() => parseAttributes(JSON.stringify(value)), /is not as chaos writes it/);
+      assert.throws(() => parseAttributes(JSON.stringify(value)), /invalid entry/);
     });
   }
 });

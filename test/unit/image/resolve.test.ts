@@ -85,7 +85,7 @@ describe('the image of a node', () => {
       [
         [
           'containerlab',
-          'frrouting/frr:10.2.1: using frr 8.4.4 from Debian bookworm instead of 10.2.1; --image frrouting/frr:10.2.1=frr@trixie runs 10.3',
+          'frrouting/frr:10.2.1: using frr 8.4.4 from Debian bookworm instead of 10.2.1; use --image frrouting/frr:10.2.1=frr@trixie to run 10.3',
         ],
       ],
     );

@@ -22,6 +22,6 @@ describe('exec lines of a lab file', () => {
     const node = { name: 'a', topology: { exec: lines }, exec };
     await runExecLines(node, { onEvent: (event) => events.push(event) });
     assert.equal(events.length, 1);
-    assert.match(events[0].message, /^tail -f \/dev\/null: did not end within 6 min; .*&'$/);
+    assert.match(events[0].message, /^tail -f \/dev\/null: did not exit within 6 min; .*&'$/);
   });
 });

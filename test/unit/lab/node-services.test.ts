@@ -75,15 +75,15 @@ describe('daemons of a node', () => {
       'bird',
       { code: 1, signal: null },
       'x\n\na\nbird.conf:5:90 EBGP\n',
-      'x bird: ended (exit code 1): x; a; bird.conf:5:90 EBGP',
+      'x bird: exited (exit code 1): x; a; bird.conf:5:90 EBGP',
     ],
-    ['bird', { code: null, signal: 'SIGSEGV' }, '', 'x bird: ended (SIGSEGV), and wrote nothing'],
+    ['bird', { code: null, signal: 'SIGSEGV' }, '', 'x bird: exited (SIGSEGV) without any output'],
     ['bird', { code: null, signal: 'SIGTERM' }, '', undefined],
     ['bird', { code: 143, signal: null }, '', undefined],
-    ['cmd', { code: 139, signal: null }, '', 'x cmd: ended (exit code 139), and wrote nothing'],
+    ['cmd', { code: 139, signal: null }, '', 'x cmd: exited (exit code 139) without any output'],
     ['bird', { code: 0, signal: null }, '', undefined],
-    ['cmd', { code: 0, signal: null }, 'done', '- cmd: ended (exit code 0): done'],
-    ['cmd', { code: 3, signal: null }, 'no', 'x cmd: ended (exit code 3): no'],
+    ['cmd', { code: 0, signal: null }, 'done', '- cmd: exited (exit code 0): done'],
+    ['cmd', { code: 3, signal: null }, 'no', 'x cmd: exited (exit code 3): no'],
   ])
     // prettier-ignore
     it(`that have ended by themselves: ${name}, ${end.signal ?? end.code}`, async () => {

@@ -35,7 +35,7 @@ describe('a sysctl of a node', () => {
       const context = { onEvent: (event: unknown) => notices.push(event) } as unknown as LabContext;
       setSysctl(`../..${file}`, '7', { name: 'a', asked: new Set([`../..${file}`]) }, context);
       assert.equal(readFileSync(file, 'utf8'), 'before');
-      assert.match(JSON.stringify(notices), /"node":"a","key":"sysctls".*for the machine/);
+      assert.match(JSON.stringify(notices), /"node":"a","key":"sysctls".*affect the whole machine/);
     } finally {
       rmSync(directory, { recursive: true });
     }

@@ -36,7 +36,7 @@ describe('scenario/params: texts with a $', () => {
   it('are refused where a parameter has braces, which a shell would find empty', () => {
     assert.equal(
       substituted('echo ${n}'),
-      "a parameter has no braces: '${n}'; write $n, or $${n} for a variable of a shell",
+      "parameters are written without braces: '${n}'; write $n for the parameter, or $${n} for a shell variable",
     );
   });
 
@@ -45,12 +45,12 @@ describe('scenario/params: texts with a $', () => {
   });
 
   it('say how it is written, where they are no expressions', () => {
-    const hint = 'a $ that is no parameter is written $$';
+    const hint = 'write $$ for a literal dollar sign';
     assert.match(
       String(substituted('echo $HOME; ls')),
       new RegExp(`; ${hint.replaceAll('$', '\\$')}$`),
     );
     // a slip of the pen, for which there is a better hint
-    assert.equal(substituted('$m'), "there is no parameter '$m'; ");
+    assert.equal(substituted('$m'), "unknown parameter '$m'; ");
   });
 });

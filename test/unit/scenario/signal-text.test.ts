@@ -10,7 +10,7 @@ describe('the value of a signal', () => {
     [10e6, 'bit-rate', '10000 kbit/s'],
     [2, 'count', '2'],
     ['fw-a', 'state', 'fw-a'],
-    [null, 'duration', 'not known'],
+    [null, 'duration', 'unknown'],
     [3, undefined, '3'],
   ];
   for (const [value, type, text] of cases) {

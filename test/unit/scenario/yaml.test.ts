@@ -93,8 +93,8 @@ describe('scenario/yaml', () => {
       'a fence of Markdown',
       '```yaml\na: b\n```\n',
       '1:1',
-      /a fence of Markdown/,
-      /leave the lines out/,
+      /Markdown code fence/,
+      /remove the lines/,
     ],
     [
       'a no-break space after a colon',
@@ -103,38 +103,38 @@ describe('scenario/yaml', () => {
       /a no-break space/,
       /write a: b/,
     ],
-    ['an alias bomb', bomb, '6:32', /expand to more than 500000 nodes/],
-    ['a cyclic alias', 'a: &a\n  b: *a', '2:6', /inside its own anchor/],
-    ['an unknown alias', 'a: {x: *y}', '1:8', /no anchor 'y'/, /quoted/],
-    ['a duplicate key', 'a: 1\nb: 2\na: 3', '3:1', /'a' is given twice; first in line 1/],
-    ['a duplicate key of an old Mac', 'a: 1\rb: 2\ra: 3', '3:1', /first in line 1/],
+    ['an alias bomb', bomb, '6:32', /expand to more than 500000 YAML nodes/],
+    ['a cyclic alias', 'a: &a\n  b: *a', '2:6', /circular alias/],
+    ['an unknown alias', 'a: {x: *y}', '1:8', /anchor 'y' is not defined/, /quote a value/],
+    ['a duplicate key', 'a: 1\nb: 2\na: 3', '3:1', /duplicate key 'a' \(first used on line 1\)/],
+    ['a duplicate key of an old Mac', 'a: 1\rb: 2\ra: 3', '3:1', /first used on line 1/],
     ['an open quote', "a: 'b\nc: don't\nd: 2\n", '1:4', /this ''' is never closed/],
     ['an open quote in a list', 'a:\n  - "b\nc: 2\n', '2:5', /this '"' is never closed/],
     [
       'a dash without a blank',
       'a:\n  - b: 1\n  -b: 2\n    c: 3\n',
       '3:3',
-      /a dash .* has a blank/,
+      /the dash .* followed by a space/,
       /write - b: 2/,
     ],
-    ['a colon of a Chinese keyboard', 'a：b\nc: d\n', '1:1', /colon of another kind/, /write a: b/],
+    ['a colon of a Chinese keyboard', 'a：b\nc: d\n', '1:1', /non-ASCII colon/, /write a: b/],
     ['a second document', 'a: 1\n---\nb: 2', '3:1', /second YAML document/],
     ['an empty file', '# nothing\n', '1:1', /empty/],
-    ['a key that is a map', '? {a: 1}\n: 2', '1:3', /key must be a plain word/],
+    ['a key that is a map', '? {a: 1}\n: 2', '1:3', /key must be a string/],
     ['__proto__', 'a:\n  __proto__: 1', '2:3', /cannot be a key/],
-    ['a merge of a text', 'a:\n  <<: b', '2:7', /merges a map/],
+    ['a merge of a text', 'a:\n  <<: b', '2:7', /needs a map/],
     ['a tab', 'a:\n\t- b', '2:', /tab/, /spaces/],
     ['an open brace', 'a: {b: {c: 1}\nd: 2\n', '1:4', /'\{' is never closed/],
-    ['a brace too many', 'a: {b: 1}}', '1:10', /closes nothing/],
-    ['a reserved character', 'a: @b', '1:4', /can't begin with '@'/, /quotes/],
+    ['a brace too many', 'a: {b: 1}}', '1:10', /no matching opening bracket/],
+    ['a reserved character', 'a: @b', '1:4', /cannot start with '@'/, /quotes/],
     ['!x', 'that: !users-a.ok', '1:7', /reads '!users-a.ok' as a tag/, /not …/],
-    ['a ? b : c', 'a: b ? c : d', '1:10', /reads 'c ?' as a key|': '/, /and, or, not/],
-    ['a ? b : c in a map', 'a: {x: b ? c : d}', '1:14', /': ' follows it/, /and, or, not/],
+    ['a ? b : c', 'a: b ? c : d', '1:10', /reads 'c ?' as a key|': '/, /'and', 'or' and 'not'/],
+    ['a ? b : c in a map', 'a: {x: b ? c : d}', '1:14', /': ' follows it/, /'and', 'or' and 'not'/],
     ['a colon and a space', 'about: one: two', '1:11', /reads 'one' as a key/, /quotes/],
-    ['"x" == y', 'a: "x" == y', '1:8', /ends at the closing quote/, /of the other kind/],
-    ['"x" == y in a map', 'a: {x: "x" == y}', '1:12', /ends at the closing quote/],
-    ['a bracket in a flow list', 'a: [x["p","q"] == 1]', '1:6', /comma or a bracket/, /quotes/],
-    ['something else', 'a: |\n  b\n c', '3:2', /not valid YAML/],
+    ['"x" == y', 'a: "x" == y', '1:8', /ends at its closing quote/, /of the other kind/],
+    ['"x" == y in a map', 'a: {x: "x" == y}', '1:12', /ends at its closing quote/],
+    ['a bracket in a flow list', 'a: [x["p","q"] == 1]', '1:6', /comma or bracket/, /quotes/],
+    ['something else', 'a: |\n  b\n c', '3:2', /invalid YAML/],
   ];
   for (const [name, text, where, message, hint] of refused) {
     it(`refuses ${name}`, () => {
@@ -159,7 +159,7 @@ describe('scenario/yaml', () => {
     const document = readYaml('a: x #1 == y\nb: {c: f(x, y), d:1}\n# z', 'x.yml');
     assert.match(document.hintFor(['a']) ?? '', /'#1 == y' as a comment/);
     assert.match(document.hintFor(['b', 'c']) ?? '', /read only 'f\(x'/);
-    assert.match(document.hintFor(['b', 'y)'], 'key') ?? '', /'y\)' as a key of its own/);
+    assert.match(document.hintFor(['b', 'y)'], 'key') ?? '', /'y\)' as a separate key/);
     assert.match(document.hintFor(['b', 'd:1'], 'key') ?? '', /'d: 1'/);
     assert.equal(document.hintFor(['b', 'c'], 'key'), undefined);
   });

@@ -116,6 +116,6 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
       [/./, 'notice'],
     ] as const;
     const all = complaintsIn(lines, { stamp: /^a /, messages }).map(({ message }) => message);
-    assert.deepEqual(all, ['8', '0', '1', '2', '3', '4 more such lines in its log']);
+    assert.deepEqual(all, ['8', '0', '1', '2', '3', '4 more lines like these in its log']);
   });
 });

@@ -76,16 +76,18 @@ describe('service: bridge', () => {
       refuse({ STP: 'on', HELLO_TIME: '1', PORT_PRIORITY_eth2: '63', OTHER: 'x' }),
       [],
     );
-    assert.deepEqual(refuse({ STP: 'true' }), ["STP is 'true'"]);
-    assert.deepEqual(refuse({ MAX_AGE: '41' }), ["MAX_AGE is '41'"]);
+    assert.deepEqual(refuse({ STP: 'true' }), ["invalid value 'true' for STP"]);
+    assert.deepEqual(refuse({ MAX_AGE: '41' }), ["invalid value '41' for MAX_AGE"]);
     // the root would be forgotten between two of its hellos
     const timers = { STP: 'on', HELLO_TIME: '10', MAX_AGE: '6' };
     assert.deepEqual(refuse(timers), ['MAX_AGE 6 is too short for a HELLO_TIME of 10']);
     assert.deepEqual(refuse({ ...timers, MAX_AGE: '22' }), []);
-    assert.deepEqual(refuse({ BRIDGE_PRIORITY: '1.5' }), ["BRIDGE_PRIORITY is '1.5'"]);
-    assert.deepEqual(refuse({ PORT_COST_eth2: '0' }), ["PORT_COST_eth2 is '0'"]);
+    assert.deepEqual(refuse({ BRIDGE_PRIORITY: '1.5' }), [
+      "invalid value '1.5' for BRIDGE_PRIORITY",
+    ]);
+    assert.deepEqual(refuse({ PORT_COST_eth2: '0' }), ["invalid value '0' for PORT_COST_eth2"]);
     assert.deepEqual(refuse({ PORT_COST_eth3: '1' }), [
-      "'PORT_COST_eth3': switch 'n' has no link at 'eth3'",
+      "'PORT_COST_eth3': switch 'n' has no link on interface 'eth3'",
     ]);
   });
 });
@@ -173,7 +175,10 @@ segment-routing
     const started = start('frr', files);
     assert.deepEqual(names(started), ['zebra', ...spoken]);
     assert.match(started.files['/etc/frr/daemons'] ?? '', /^bgpd=yes\nripd=no$/m);
-    assert.match(notices(files)[0] ?? '', /for bgpd, ospfd, ospf6d, bfdd: started, though no/);
+    assert.match(
+      notices(files)[0] ?? '',
+      /needs bgpd, ospfd, ospf6d, bfdd, which chaos started although no/,
+    );
     assert.deepEqual(names(start('frr', { '/etc/frr/isisd.conf': '' })), ['zebra', 'isisd']);
   });
 
@@ -182,7 +187,7 @@ segment-routing
     assert.deepEqual(names(start('frr', files)), ['zebra', 'bgpd', 'ospfd']);
     assert.match(
       notices(files)[0] ?? '',
-      /for ospf6d, bfdd, which .* write there ospf6d=yes, bfdd=yes$/,
+      /needs ospf6d, bfdd, which .* set ospf6d=yes, bfdd=yes in that file$/,
     );
     assert.deepEqual(notices({ ...files, '/etc/frr/frr.conf': 'router bgp 1\n' }), []);
   });
@@ -275,7 +280,7 @@ describe('service: etcd', () => {
       "ETCD_INITIAL_CLUSTER has no member 'n'",
     ]);
     for (const wrong of ['n', 'n=10.0.0.2', 'n=http://10.0.0.2']) {
-      assert.match(complaints(wrong)[0] ?? '', /is no member of a cluster/);
+      assert.match(complaints(wrong)[0] ?? '', /is not a valid cluster member/);
     }
   });
 });
@@ -301,8 +306,8 @@ describe('service: postgres', () => {
 
   it('refuses what is no setting and no address', () => {
     assert.deepEqual(wrong({ POSTGRES_SETTINGS: 'jit=off;', POSTGRES_FOLLOWS: 'pg-a:5433' }), []);
-    assert.deepEqual(wrong({ POSTGRES_SETTINGS: 'jit' }), ["'jit' is no setting"]);
-    assert.deepEqual(wrong({ POSTGRES_FOLLOWS: 'a b' }), ["'a b' is no address"]);
+    assert.deepEqual(wrong({ POSTGRES_SETTINGS: 'jit' }), ["'jit' is not a valid setting"]);
+    assert.deepEqual(wrong({ POSTGRES_FOLLOWS: 'a b' }), ["'a b' is not a valid address"]);
   });
 });
 

@@ -65,7 +65,7 @@ describe('executing what undoes an act', () => {
     assert.equal(await executeUndo(back, here), 'back');
     writeFileSync(at('state'), 'b\n');
     await assert.rejects(executeUndo(sh('echo done', { look }), here), {
-      message: 'its state is not what it was: + b, - a (done)',
+      message: 'its state was not restored: + b, - a (done)',
     });
   });
 
@@ -74,7 +74,7 @@ describe('executing what undoes an act', () => {
     const look = { argv: ['cat', at('state')], said, of: 'its state' };
     writeFileSync(at('state'), 'interface a\ninterface b\n cost 5\n');
     await assert.rejects(executeUndo(sh('true', { look }), here), {
-      message: 'its state is not what it was: + interface b > cost 5, - interface a > cost 5',
+      message: 'its state was not restored: + interface b > cost 5, - interface a > cost 5',
     });
   });
 
@@ -83,7 +83,7 @@ describe('executing what undoes an act', () => {
     writeFileSync(at('state'), 'net a\nnet ab\n');
     assert.equal(await executeUndo(sh('false', { look, shown: 'back' }), here), 'back');
     writeFileSync(at('state'), 'net ab\n');
-    await assert.rejects(executeUndo(sh('true', { look }), here), /was: - net a$/);
+    await assert.rejects(executeUndo(sh('true', { look }), here), /was not restored: - net a$/);
   });
 
   it('does nothing in a node that is gone', async () => {
@@ -94,7 +94,7 @@ describe('executing what undoes an act', () => {
     assert.equal(await executeUndo(sh('false'), absent(false)), 'r1: is gone');
     const file = { do: 'file', node: mark, path: '/etc/x', base64: null, made: [] } as const;
     assert.equal(await executeUndo(file, absent(false)), 'r1: is gone');
-    await assert.rejects(executeUndo(file, absent(true)), /its file is not what it was/);
+    await assert.rejects(executeUndo(file, absent(true)), /its file could not be restored/);
   });
 
   it('lets stopped processes go on, and no others of the same pid', async () => {
@@ -124,7 +124,7 @@ describe('executing what undoes an act', () => {
     await executeUndo({ do: 'remove-directories', paths: [ours] }, here);
     assert.equal(existsSync(ours), false);
     const act = { do: 'remove-directories', paths: [other] } as const;
-    await assert.rejects(executeUndo(act, here), /does not bear our name/);
+    await assert.rejects(executeUndo(act, here), /its name is not that of a chaos directory/);
     assert.equal(existsSync(other), true);
   });
 

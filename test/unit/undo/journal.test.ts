@@ -123,7 +123,7 @@ describe('undo journal', () => {
     diary.instead.set('b', () => new Promise(() => undefined));
     await scope.step(diary.step('b'));
     const { shown, failures } = await diary.journal.undoAll();
-    assert.deepEqual(failures, ['undo b: not undone within 0.05 s']);
+    assert.deepEqual(failures, ['undo b: the undo timed out after 0.05 s']);
     assert.deepEqual(shown, ['a is as it was']);
   });
 
@@ -137,7 +137,7 @@ describe('undo journal', () => {
     const { failures, notBack, notReady } = await diary.journal.undo('cut');
     assert.deepEqual(failures, []);
     assert.deepEqual(notBack, ['undo a: exit code 1']);
-    assert.deepEqual(notReady, ['undo b: not undone within 0.05 s']);
+    assert.deepEqual(notReady, ['undo b: the undo timed out after 0.05 s']);
   });
 
   it('undoes what failed half-way', async () => {
@@ -208,7 +208,7 @@ describe('undo journal', () => {
           });
         },
       });
-      assert.throws(() => openJournal(path), /somebody else has it/);
+      assert.throws(() => openJournal(path), /is locked by another process/);
       journal.close();
       assert.equal(readFileSync(path, 'utf8').trimEnd().split('\n').length, 2);
     } finally {

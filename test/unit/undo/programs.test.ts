@@ -29,11 +29,14 @@ describe('a program that is started again', () => {
     while (argvOf(child.pid)[0] !== 'sleep') await wait(5);
     const mark = saveProgram(readProcess(child.pid), null);
     const act = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [mark] };
-    assert.match(await startPrograms(act, node), new RegExp(`sleep \\(pid ${child.pid}\\) runs`));
+    assert.match(
+      await startPrograms(act, node),
+      new RegExp(`sleep \\(pid ${child.pid}\\) is running`),
+    );
     child.kill('SIGKILL');
     await once(child, 'exit');
     const said = await startPrograms(act, node);
-    const pid = Number(/pid (\d+)\) runs again/.exec(said)[1]);
+    const pid = Number(/pid (\d+)\) is running again/.exec(said)[1]);
     try {
       assert.notEqual(pid, child.pid);
       assert.deepEqual(argvOf(pid), argv);
@@ -55,7 +58,7 @@ describe('a program that is started again', () => {
     const act = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [program] };
     try {
       const said = await startPrograms(act, node);
-      const pid = Number(/a-script-with-a \(pid (\d+)\) runs again/.exec(said)[1]);
+      const pid = Number(/a-script-with-a \(pid (\d+)\) is running again/.exec(said)[1]);
       process.kill(-pid, 'SIGKILL');
     } finally {
       rmSync(directory, { recursive: true });
@@ -65,7 +68,7 @@ describe('a program that is started again', () => {
   it('is said not to start when it ends at once', async () => {
     const gone = { command: 'false', argv: ['false'], env: [], directory: '/' };
     const act = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [gone] };
-    await assert.rejects(startPrograms(act, node), /srv: false does not start again/);
+    await assert.rejects(startPrograms(act, node), /srv: false failed to restart/);
   });
 
   describe('and ends after a while', () => {
@@ -84,7 +87,7 @@ describe('a program that is started again', () => {
       const again = new StartedAgain(place);
       const said = await executeUndo(act, place);
       await again.note(act);
-      process.kill(Number(/pid (\d+)\) runs again/.exec(said)[1]), 'SIGKILL');
+      process.kill(Number(/pid (\d+)\) is running again/.exec(said)[1]), 'SIGKILL');
       return again;
     }
 
@@ -94,9 +97,7 @@ describe('a program that is started again', () => {
 
     it('was not started again', async () => {
       const again = await endedAgain();
-      assert.deepEqual(await again.ended(), [
-        'srv: sleep was started again, and does not run any more',
-      ]);
+      assert.deepEqual(await again.ended(), ['srv: sleep was restarted but is no longer running']);
       assert.deepEqual(await again.ended(), [], 'said once');
     });
 

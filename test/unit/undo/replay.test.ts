@@ -121,7 +121,7 @@ describe('replaying the journal of a dead engine', () => {
     });
     const { failures } = await replayJournal(path);
     assert.deepEqual(failures, [
-      'remove chaos-b: start-service: only the engine that ran could, and it is gone',
+      'remove chaos-b: start-service: only the original engine process could undo this, and it has exited',
     ]);
     assert.deepEqual(made(), ['chaos-b']);
     assert.deepEqual(
@@ -142,10 +142,12 @@ describe('replaying the journal of a dead engine', () => {
         await make(scope, 'chaos-b', { do: 'run', node, argv, rc: 0 });
       });
       const { failures } = await replayJournal(path, { stepBudgetMs: 100 });
-      assert.deepEqual(failures, ['remove chaos-b: not undone within 0.1 s']);
+      assert.deepEqual(failures, ['remove chaos-b: the undo timed out after 0.1 s']);
       assert.deepEqual(made(), ['chaos-b']);
       const none = await replayJournal(path, { budgetMs: 0 });
-      assert.deepEqual(none.failures, ['remove chaos-b: there was no time left for it']);
+      assert.deepEqual(none.failures, [
+        'remove chaos-b: skipped because the cleanup ran out of time',
+      ]);
     } finally {
       slow.child.kill('SIGKILL');
     }
@@ -181,7 +183,7 @@ describe('replaying the journal of a dead engine', () => {
     const other = { ...one.mark, startTicks: `${one.mark.startTicks}0` };
     try {
       await leave((scope) => make(scope, 'chaos-a', run(other)));
-      assert.deepEqual((await replayJournal(path)).undone, ['r1: is gone']);
+      assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
       assert.equal(existsSync(at('ran')), false);
       await leave((scope) => make(scope, 'chaos-b', run(one.mark)));
       assert.deepEqual((await replayJournal(path)).undone, [`r1: ${touch.join(' ')}`]);
@@ -191,7 +193,7 @@ describe('replaying the journal of a dead engine', () => {
     }
     await leave((scope) => make(scope, 'chaos-c', run(one.mark)));
     await once(one.child, 'exit');
-    assert.deepEqual((await replayJournal(path)).undone, ['r1: is gone']);
+    assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
   });
 
   it('takes a command that has nothing to undo for what it is, if the engine died at it', async function () {
@@ -211,7 +213,10 @@ describe('replaying the journal of a dead engine', () => {
         appendFileSync(path, whole.slice(0, whole.indexOf('\n', whole.indexOf(end)) + 1));
         const { undone, failures } = await replayJournal(path);
         assert.deepEqual(failures, []);
-        assert.match(undone.join(), /the engine died at it, and now: r1: false: exit code 1/);
+        assert.match(
+          undone.join(),
+          /the engine died during this step, and the undo command reported: r1: false: exit code 1/,
+        );
       }
     } finally {
       one.child.kill('SIGKILL');
@@ -244,7 +249,7 @@ describe('replaying the journal of a dead engine', () => {
       assert.deepEqual(undone, []);
       assert.match(
         failures.join(),
-        /^start sleep: r1: sleep .*(does not run any more|start again)$/,
+        /^start sleep: r1: sleep .*(is no longer running|failed to restart)$/,
       );
       assert.equal(stepsLeftIn(path).length, 1);
     } finally {
@@ -290,12 +295,15 @@ describe('replaying the journal of a dead engine', () => {
     await leave((scope) => make(scope, 'chaos-a'));
     chownSync(path, 65534, 65534);
     symlinkSync(at('elsewhere'), at('host.ndjson'));
-    assert.throws(() => stepsLeftIn(path), /undo.ndjson is a file of user nobody, and not used/);
+    assert.throws(
+      () => stepsLeftIn(path),
+      /cannot use .*undo.ndjson: it is a file owned by user nobody/,
+    );
     const { undone, failures } = await undoRun(file, run, 'cleanup');
     assert.deepEqual(undone, []);
     assert.match(
       failures.join('\n'),
-      /undo.ndjson is a file .*\n.*host.ndjson is a link of user root/,
+      /undo.ndjson: it is a file .*\n.*host.ndjson: it is a link owned by user root/,
     );
     assert.deepEqual(made(), ['chaos-a']);
     assert.equal(existsSync(at('elsewhere')), false);

@@ -133,6 +133,6 @@ describe('where steps stand', () => {
     const stop = { atNs: 6 * S, guard: 'g', isSure: true };
     const steps = [step('a', 1, 2), step('b', 5, 9), step('c', 7, 8), step('d', 0, 1, { starts: when() })];
     const started = new Map([['a', S], ['b', 5 * S]]);
-    assert.deepEqual(summary(steps, { stop, started }), ['a 1..2', 'b 5..6', "c: guard 'g' has stopped the timeline", "d: guard 'g' has stopped the timeline"]);
+    assert.deepEqual(summary(steps, { stop, started }), ['a 1..2', 'b 5..6', "c: guard 'g' stopped the timeline", "d: guard 'g' stopped the timeline"]);
   }); // prettier-ignore
 });

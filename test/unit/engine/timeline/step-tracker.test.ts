@@ -127,7 +127,7 @@ describe('steps that signals move', () => {
       const [first] = placed.step.faults;
       return placed.step.nothing ?? first?.target.directions[0]?.link;
     };
-    assert.equal(links(0), 'x.name was not known, which is nothing in the lab');
+    assert.equal(links(0), 'x.name was unknown, which does not name a target in the lab');
     set(signals, steps, 'r1', 1);
     assert.equal(links(1), 'l1');
     set(signals, steps, 'r2', 2);

@@ -28,21 +28,21 @@ describe('lab/attached/find-lab', () => {
   });
 
   it('names the labs that there are, without those of runs', () => {
-    const message = "there is no lab 'rign'; here run: other, ring";
+    const message = "lab 'rign' was not found; running labs: other, ring";
     assert.throws(() => labAmong([...theirs, ours], 'rign', undefined), { message });
-    const none = "there is no lab 'ring'; no lab of containerlab runs here";
+    const none = "lab 'ring' was not found; no containerlab lab is running";
     assert.throws(() => labAmong([ours], 'ring', undefined), { message: none });
   });
 
   it('refuses a lab that chaos has raised, by either of its names, and says what to do', () => {
     for (const name of ['two-nodes', 'chaos-two-nodes-6ae98dd0']) {
-      const message = `lab '${name}' was raised by chaos itself: only a lab that containerlab has deployed can be attached to`;
+      const message = `cannot attach to lab '${name}': it was started by chaos, and only labs deployed with containerlab are supported`;
       assert.throws(() => labAmong([...theirs, ours], name, undefined), { message });
     }
     // not as containers
     assert.throws(() => labAmong(theirs, 'mine', '/labs/mine.clab.yml'), {
       code: 'cannot-run-here',
-      hint: /^lab: \/labs\/mine\.clab\.yml, .*\n {2}or: containerlab deploy --topo \/labs\/mine\.clab\.yml$/,
+      hint: /^write lab: \/labs\/mine\.clab\.yml in the scenario .*\n {2}or: containerlab deploy --topo \/labs\/mine\.clab\.yml$/,
     });
     // one that containerlab has deployed under the same name is meant
     assert.equal(labAmong(theirs, 'other', '/labs/other.clab.yml').length, 1);

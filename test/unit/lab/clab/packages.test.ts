@@ -72,11 +72,9 @@ describe('packages that a node has beside its image', () => {
   it('are refused for a container, and for an image that runs as it was pulled', () => {
     const lines = [`nodes: {a: {kind: linux, image: 'alpine:3', ${chaos('haproxy')}}}`];
     const messages = (more) => problemsOf(lines, more).map(({ message }) => message);
-    assert.deepEqual(messages({ foreignImages: true }), [
-      'containers get no packages beside their image',
-    ]);
+    assert.deepEqual(messages({ foreignImages: true }), ['packages cannot be added to containers']);
     assert.deepEqual(messages({ isPulled: () => true }), [
-      "'alpine:3' runs as it was pulled, and gets no packages",
+      "packages cannot be added to the pulled image 'alpine:3'",
     ]);
   });
 
@@ -91,7 +89,7 @@ describe('packages that a node has beside its image', () => {
         ({ message }) => message,
       );
     assert.deepEqual(idle(''), [
-      'haproxy is there and is not started: bind /etc/haproxy/haproxy.cfg, or start it in exec',
+      'haproxy is installed but not started: bind /etc/haproxy/haproxy.cfg, or start it in exec',
     ]);
     assert.deepEqual(idle(", binds: ['h.cfg:/etc/haproxy/haproxy.cfg']"), []);
     assert.deepEqual(idle(", binds: ['haproxy:/etc/haproxy']"), []);
@@ -104,7 +102,7 @@ describe('packages that a node has beside its image', () => {
         `nodes: {a: {kind: linux, image: ${image}, binds: ['x:${target}'] ${packages}}}`,
       ]).notHonoured.map(({ message }) => message);
     assert.deepEqual(said('keepalived', '/etc/haproxy/haproxy.cfg'), [
-      '/etc/haproxy/haproxy.cfg is for haproxy, which the node has not; config: {vars: {chaos: {packages: [haproxy]}}} adds it',
+      '/etc/haproxy/haproxy.cfg configures haproxy, which is not installed in the node; add it with config: {vars: {chaos: {packages: [haproxy]}}}',
     ]);
     assert.match(said('linux', '/etc/frr').join(), /packages: \[frr\]/);
     assert.deepEqual(said('haproxy', '/etc/haproxy/haproxy.cfg'), []);

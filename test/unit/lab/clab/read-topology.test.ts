@@ -440,7 +440,7 @@ topology:
     assert.deepEqual(
       notHonoured.map(({ node, key, message, position }) => [
         `${String(node)} ${key} ${String(position.line)}`,
-        /'[^']*'(?=$|,| to )/u.exec(message)?.[0],
+        /'[^']*'(?= is not defined| is passed to )/u.exec(message)?.[0],
       ]),
       [
         ['a group 7', "'Routers'"],

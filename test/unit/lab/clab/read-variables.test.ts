@@ -24,7 +24,7 @@ describe('lab/clab: variables of templates', () => {
         problems: [
           {
             position: { file: 'x.clab_vars.yml', line: 1, column: 1 },
-            message: 'variables are a map',
+            message: 'the variables must be a map',
             expected: 'name: value',
           },
         ],

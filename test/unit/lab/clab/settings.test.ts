@@ -63,13 +63,13 @@ describe('what a lab file says of how a node runs', () => {
     const wait = (node: string, stage: string): string =>
       `{ stages: { configure: { wait-for: [{ node: ${node}, stage: ${stage} }] } } }`;
     assert.deepEqual(complaints(`    a: ${wait('b', 'healthy')}\n    b: ${wait('a', 'healthy')}`), [
-      "'a' waits for a node that waits for it",
+      "circular wait-for: 'a' waits for a node that waits for 'a'",
     ]);
     assert.deepEqual(complaints(`    a: ${wait('nobody', 'healthy')}`), [
-      "'a' waits for no other node: 'nobody'",
+      "'a' cannot wait for 'nobody': wait-for must name another node in the lab",
     ]);
     assert.deepEqual(complaints(`    a: ${wait('b', 'exit')}\n    b: {}`), [
-      "'a' waits for the end of 'b', which has no cmd that ends",
+      "'a' waits for 'b' to exit, but 'b' has no cmd and never exits",
     ]);
   });
 
@@ -88,12 +88,12 @@ describe('what a lab file says of how a node runs', () => {
   });
 
   it('is refused where it is no size, no path, no check', () => {
-    assert.deepEqual(complaints('    a: { memory: much }'), ["'much' is no size"]);
+    assert.deepEqual(complaints('    a: { memory: much }'), ["'much' is not a valid size"]);
     assert.deepEqual(complaints('    a: { tmpfs: { data: size=1m } }'), [
-      "'data' is no absolute path in the node",
+      "the mount point 'data' is not an absolute path",
     ]);
     assert.deepEqual(complaints('    a: { healthcheck: { test: [curl] } }'), [
-      "a health check begins with CMD, CMD-SHELL or NONE, not 'curl'",
+      "a health check must start with CMD, CMD-SHELL or NONE, not 'curl'",
     ]);
   });
 

@@ -38,9 +38,9 @@ describe('where the Docker of a lab runs', () => {
     const offers = { ...all, host: lacks('no daemon answers'), own: lacks('no /proc/modules') };
     assert.equal(
       chooseDocker(auto, offers).why,
-      "a Docker of the run's own in the embedded kernel (answers); " +
-        "not the machine's Docker: no daemon answers; " +
-        "not a Docker of the run's own in a sandbox on the host's kernel: no /proc/modules",
+      'a private Docker in the embedded kernel (answers); ' +
+        "cannot use the host's Docker: no daemon answers; " +
+        'cannot use a private Docker in a sandbox on the host kernel: no /proc/modules',
     );
   });
 
@@ -51,14 +51,14 @@ describe('where the Docker of a lab runs', () => {
     };
     assert.throws(() => chooseDocker({ ...auto, docker: 'own', kernel: 'host' }, offers), {
       code: 'cannot-run-here',
-      message: /sandbox on the host's kernel: dockerd is not installed$/,
+      message: /sandbox on the host kernel: dockerd is not installed$/,
       hint: 'apt-get install -y docker.io\n  or: --kernel embedded\n  or: --driver netns',
     });
     assert.throws(
       () => chooseDocker({ ...auto, docker: 'host' }, { ...all, host: lacks('none') }),
       {
         code: 'cannot-run-here',
-        message: /the machine's Docker: none$/,
+        message: /the host's Docker: none$/,
       },
     );
   });
@@ -66,11 +66,11 @@ describe('where the Docker of a lab runs', () => {
   it('refuses what cannot be', () => {
     assert.throws(() => chooseDocker({ ...auto, clock: 'warp' }, all), {
       code: 'cannot-run-here',
-      message: /stands still in the warp clock/,
+      message: /cannot run with the warp clock/,
     });
     assert.throws(() => chooseDocker({ ...auto, docker: 'host', kernel: 'embedded' }, all), {
       code: 'usage',
-      message: /has the host's kernel/,
+      message: /cannot run on the embedded kernel/,
     });
   });
 });

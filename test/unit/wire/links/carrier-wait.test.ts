@@ -38,6 +38,6 @@ describe('waiting for carrier', () => {
     wait.look(8.9 * S);
     assert.deepEqual(said, []);
     wait.look(9 * S);
-    assert.deepEqual(said, ['no carrier at a:eth1, b:eth1']);
+    assert.deepEqual(said, ['no carrier on a:eth1, b:eth1']);
   });
 });
