@@ -13,7 +13,7 @@ import type {
 } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import type { Unknown } from './unknown.ts';
-import { countText, textOfNs, listText } from './words.ts';
+import { countText, listText } from './words.ts';
 
 /** What the checks say, apart from dose, host and cleanliness. */
 export function judgeVerdict(

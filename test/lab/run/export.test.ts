@@ -46,7 +46,7 @@ describe('chaos export', function () {
       },
     );
     assert.equal(status, 0, stderr);
-    const again = /^same bytes: original.chaos.tar.gz and (.*)\n$/.exec(stdout)?.[1] ?? '';
+    const again = /^identical: original.chaos.tar.gz and (.*)\n$/.exec(stdout)?.[1] ?? '';
     const events = fs.readFileSync(join(again, 'events.ndjson'), 'utf8');
     assert.equal(events, read('original', 'events.ndjson'));
     assert(fs.existsSync(join(again, 'report.html')));
@@ -103,7 +103,7 @@ describe('chaos export', function () {
     const stderrOf = (out) =>
       chaos(['export', 'original', '--out', out], directory, { env }).stderr;
     assert.match(stderrOf('original'), /original is a directory/);
-    assert.match(stderrOf('absent/x.tar.gz'), /The directory \S*absent does not exist/);
+    assert.match(stderrOf('absent/x.tar.gz'), /the directory \S*absent does not exist/);
   });
 
   it('stops a debug command whose output has no reader', () => {

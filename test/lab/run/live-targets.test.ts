@@ -43,7 +43,8 @@ describe('targets that are decided in the run', function () {
   it('that are nothing: not injected, inconclusive with the reason', () => {
     assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'nobody'));
     assert.equal(report.verdict.outcome, 'inconclusive');
-    const why = /'nobody' was not injected: gw.master was none, which is nothing in the lab/;
+    const why =
+      /'nobody' was not injected: gw.master was none, which does not name a target in the lab/;
     assert.match(report.verdict.reason, why);
   });
 

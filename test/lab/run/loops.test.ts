@@ -56,7 +56,7 @@ describe('a loop with an --out of its own', function () {
       encoding: 'utf8',
     });
     assert.equal(replay.status, 64, replay.stdout);
-    assert.match(replay.stderr, /is the run that is to be repeated/);
+    assert.match(replay.stderr, /would overwrite the run that you are replaying/);
 
     const killed = spawn(process.execPath, argv, { cwd: path(), stdio: 'ignore' });
     const ended = once(killed, 'exit');
@@ -73,10 +73,10 @@ describe('a loop with an --out of its own', function () {
     const rest = night();
     assert.deepEqual(rest.anew, [2]);
     const kept =
-      /name="seed" value="1".*name="kept" value="kept from an interrupted loop: ran 20.*name="seed" value="2"/s;
+      /name="seed" value="1".*name="kept" value="kept from an interrupted batch \(started 20.*name="seed" value="2"/s;
     assert.match(rest.junit, kept);
     assert.equal(rest.junit.match(/name="kept"/g)?.length, 1);
-    assert.match(rest.stdout, /^two-nodes seed 1 {2}kept from an interrupted loop/m);
+    assert.match(rest.stdout, /^two-nodes seed 1 {2}kept from an interrupted batch/m);
 
     const next = night();
     assert.deepEqual(next.anew, [1, 2]);

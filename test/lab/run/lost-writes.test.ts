@@ -15,7 +15,7 @@ describe('writes that users were told are kept', function () {
 
   it('PostgreSQL loses them where commits wait for nobody, the same ones each time', async () => {
     const report = await run('postgres-two-primaries', '--set', 'commit=local');
-    assert.deepEqual(failed(report), ['no acknowledged order may be lost'], report.verdict.reason);
+    assert.deepEqual(failed(report), ['no acknowledged write is lost'], report.verdict.reason);
     // the old primary took five a second for as long as it was cut off, and until it was rewound
     assert.ok(measure(report, 'lost') >= 100);
     const again = await run('postgres-two-primaries', '--set', 'commit=local');
@@ -33,7 +33,7 @@ describe('writes that users were told are kept', function () {
     const report = await run('redis-two-masters', '--set', 'min-replicas=0');
     assert.deepEqual(
       failed(report),
-      ['the orders of a few seconds may be lost, not more'],
+      ['lost writes span at most max-lag plus 2 s'],
       report.verdict.reason,
     );
     assert.ok(measure(report, 'lost-span') > 30_000);

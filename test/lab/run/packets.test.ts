@@ -89,7 +89,7 @@ describe('frames for Wireshark', function () {
     writeFileSync(at('other/run.json'), JSON.stringify(run));
     assert.match(
       chaos(1, 'pcap', 'other'),
-      /differs\n.*engine: older, now .*no file was written/su,
+      /differs\n.*engine: was older, now .*no file was written/su,
     );
     assert.deepEqual(readdirSync(at('other')), readdirSync(at('plain')));
   });
@@ -97,7 +97,7 @@ describe('frames for Wireshark', function () {
   it('have a comment where a fault has dropped or copied them, on as many as it has counted', () => {
     for (const step of ['lossy', 'dead', 'far']) assertDropped(step);
     assert.equal(
-      tshark('frame.comment == "a duplicate made by twice"', 'frame.number').length,
+      tshark('frame.comment == "duplicated by twice"', 'frame.number').length,
       hitBy('twice'),
     );
   });
@@ -129,9 +129,9 @@ describe('frames for Wireshark', function () {
     cpSync(at('run'), at('cut'), { recursive: true });
     assert.doesNotMatch(chaos(0, 'pcap', 'cut'), /missing/u);
     truncateSync(at('cut/frames.bin'), 200_001);
-    assert.match(chaos(0, 'pcap', 'cut'), /the last frames are missing/u);
+    assert.match(chaos(0, 'pcap', 'cut'), /the last packets are missing/u);
     writeFileSync(at('cut/frames.bin'), 'something else, and long enough');
-    assert.match(chaos(64, 'pcap', 'cut'), /frames\.bin is damaged/u);
+    assert.match(chaos(64, 'pcap', 'cut'), /frames\.bin is corrupt/u);
   });
 
   /** `script` has the command as "$@". */
@@ -164,7 +164,7 @@ describe('frames for Wireshark', function () {
       '--mount',
     );
     assert.equal(status, 69, stderr);
-    assert.match(stderr, /was not made again: .*no space left/u);
+    assert.match(stderr, /the replay of \S+ failed: .*no space left/u);
   });
 
   it('are kept in real time, which cannot be had again', () => {
@@ -173,6 +173,9 @@ describe('frames for Wireshark', function () {
     assert.doesNotMatch(chaos(0, 'pcap', 'live'), /missing/u);
     assertDropped('lossy', 'live');
     rmSync(at('live/frames.bin'));
-    assert.match(chaos(64, 'pcap', 'live'), /hint: chaos run --frames/u);
+    assert.match(
+      chaos(64, 'pcap', 'live'),
+      /hint: run the scenario again with chaos run --frames/u,
+    );
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { chaosRun, measure, onlyReport, type Report } from './chaos-run.ts';
 
-const GOES_ON = 'the site that went on serves its users after the split as well';
+const GOES_ON = 'outage at site B during the resync is at most 5 s';
 
 /** A member is sent what it missed as far as the write-set cache reaches back, and else a copy of everything. */
 describe('a Galera member that was cut off', function () {

@@ -51,7 +51,7 @@ describe('run, for other programs', function () {
   it('ends in good order by an AbortSignal', async () => {
     const out = JSON.stringify(join(directory.path(), 'run'));
     // told where it runs, it begins
-    const log = `(line) => line.includes('real clock') && setTimeout(() => ended.abort(), 3000)`;
+    const log = `(line) => line.includes('real time') && setTimeout(() => ended.abort(), 3000)`;
     const options = `{ out: ${out}, kernel: 'embedded', clock: 'real', signal: ended.signal, log: ${log} }`;
     const [stdout, stderr] = await printed(options);
     assert.equal(stderr, '');

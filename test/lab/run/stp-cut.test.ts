@@ -37,7 +37,7 @@ describe('a cut in a ring of STP switches', function () {
     const most = 2 * (FORWARD_DELAY_S + TIMER_LATE_S) + CARRIER_LATE_S;
     assert.ok(seconds >= 2 * FORWARD_DELAY_S && seconds <= most, `${seconds} s`);
     assert.ok(measure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S, 'users wait about as long');
-    const told = report.checks.find((c) => c.name === 'both ends were told');
+    const told = report.checks.find((c) => c.name === 'the link loses its carrier within 100 ms');
     assert.equal(told?.outcome, 'pass');
   });
 });

@@ -24,7 +24,7 @@ describe('two masters after a command, a delay and a black hole', function () {
     assert.equal(made.code, 1, made.stderr);
     assert.match(
       made.stdout,
-      /adverts of 10\.0\.0\.1 .* lost on to-r1 .*\n.*r2 took the address.*\n.*violation begins/,
+      /VRRP advertisements from 10\.0\.0\.1 .* lost on to-r1 .*\n.*r2 became master.*\n.*violation begins/,
     );
 
     const { code, stdout, stderr } = await command(['why', run, 'one master', '--json'], path());

@@ -124,8 +124,8 @@ describe('the outcome, one ordered function of the axes', () => {
       const heeded = dosed({ quantity: 'heeded', asked: 1, measured: 0, seen, hit: 0 });
       return evaluate({ ...heeded, plan: { steps: [rogue] } }).reason;
     };
-    assert.match(reasonOf(1), /a master of the group stayed one/);
-    assert.match(reasonOf(0), /no router of its group was ever heard there/);
+    assert.match(reasonOf(1), /the VRRP master did not step down/);
+    assert.match(reasonOf(0), /no VRRP router with this VRID was seen on the LAN/);
   });
 
   it('keeps the axes apart', () => {
@@ -382,10 +382,10 @@ describe('faults that act in nodes', () => {
   it('what does not come up again is a failed check, whatever else was asked', () => {
     const { outcome, reason, clean, checks } = acted({}, ended);
     assert.equal(outcome, 'fail');
-    assert.match(reason, /^Failed: "runs again"\. r1: zebra was started again/);
+    assert.match(reason, /^Failed: "stopped programs restart"\. r1: zebra was started again/);
     assert.deepEqual(
       checks.map(({ name, outcome: of }) => [name, of]),
-      [['it', 'pass'], ['runs again', 'fail']],
+      [['it', 'pass'], ['stopped programs restart', 'fail']],
     ); // prettier-ignore
     assert.equal(clean.outcome, 'clean');
   });

@@ -39,7 +39,7 @@ describe('the end of a run in the terminal', () => {
     assert.match(text, /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m); // prettier-ignore
     assert.match(
       text,
-      /5 consecutive adverts of 10\.0\.0\.2 .*\n.*fw-b took .*\n.*the violation begins/,
+      /5 consecutive VRRP advertisements from 10\.0\.0\.2 .*\n.*fw-b became master .*\n.*the violation begins/,
     );
     assert.match(text, /^✗ {2}the tree never loops$/m);
     assert.match(text, /^4 other checks passed\.$/m);

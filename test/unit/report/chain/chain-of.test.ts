@@ -75,11 +75,11 @@ describe('the chain of events under a check', () => {
     const signals = { 'holds["fw-b"]': { 0: false, 14: true, 31: false, 50: true } };
     assert.deepEqual(chainLines(chain({ signals, more: lost })), [
       '10.000 s  step cut: black-hole dci',
-      '11.000 s  x: 3 consecutive adverts of 10.0.0.2 for group 51 lost on dci toward sw-b, until 13 s',
-      '14.000 s  x: fw-b took the address of group 51',
+      '11.000 s  x: 3 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost on dci toward sw-b, until 13 s',
+      '14.000 s  x: fw-b became master for VRID 51',
       '14.000 s  the violation begins: x.n = 2',
       '30.000 s  step cut: cleared',
-      '31.000 s  x: fw-b no longer held the address of group 51',
+      '31.000 s  x: fw-b released the virtual address for VRID 51',
       '31.000 s  the violation ends: x.n = 1',
     ]);
   });
@@ -105,7 +105,10 @@ describe('the chain of events under a check', () => {
     const text = chainLines(
       chain({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost }),
     ).join('\n');
-    assert.match(text, /3 consecutive adverts[^]*30\.500 s {2}the time limit \(500 ms\) expires/);
+    assert.match(
+      text,
+      /3 consecutive VRRP advertisements[^]*30\.500 s {2}the time limit \(500 ms\) expires/,
+    );
   });
 
   it('does not take the end of the window, or of what is known, for the end of the violation', () => {
@@ -146,7 +149,7 @@ describe('the chain of events under a check', () => {
       assert.deepEqual(seen({ more }), []);
       assert.match(
         seen({ more: [...more, dose('cut')] }).join(),
-        /^2 consecutive adverts .* until 12 s$/,
+        /^2 consecutive VRRP advertisements .* until 12 s$/,
       );
     });
   }
@@ -159,7 +162,7 @@ describe('the chain of events under a check', () => {
     ];
     assert.match(
       seen({ kind: 'ospf', params: { version: 3 }, more })[0],
-      /^2 consecutive OSPFv3 hellos of 1/,
+      /^2 consecutive OSPFv3 hellos from 1/,
     );
     assert.deepEqual(seen({ kind: 'ospf', params: { version: 2 }, more }), []);
   });
@@ -175,7 +178,7 @@ describe('the chain of events under a check', () => {
       'holds["c"]': { 13: true },
     };
     assert.deepEqual(seen({ signals }), [
-      'b took the address of group 51 (or earlier: no data since 11 s)',
+      'b became master for VRID 51 (or earlier: no data since 11 s)',
     ]);
   });
 
@@ -187,7 +190,7 @@ describe('the chain of events under a check', () => {
       ]),
     );
     assert.equal(chain({ signals }).omitted, 43);
-    assert.match(seen({ signals })[0], /^r49 took/);
+    assert.match(seen({ signals })[0], /^r49 became master/);
   });
 
   it('is there for a run whose observers this version does not understand', () => {
@@ -196,31 +199,37 @@ describe('the chain of events under a check', () => {
   });
 
   const rules = [
-    ['address', 'holds["a"]', false, true, 'a took 2001:db8::1'],
+    ['address', 'holds["a"]', false, true, 'a acquired 2001:db8::1'],
     ['link', 'up["dci"]', true, false, 'link dci went down'],
     [
       'stp',
       'state["s","e1"]',
       'blocking',
       'listening',
-      'port s:e1 went from blocking to listening',
+      'port s:e1 changed from blocking to listening',
     ],
-    ['stp', 'root', 's', 'several', 'the bridges named different roots'],
+    ['stp', 'root', 's', 'several', 'the bridges disagreed on the STP root'],
     ['quorum', 'leader', 'a', 'b', 'a majority followed b'],
-    ['replication', 'role["b"]', 'replica', 'primary', 'b went from replica to primary'],
-    ['traffic', 'overflow["dci"]', 0, 40, 'dci dropped frames for want of room'],
+    ['replication', 'role["b"]', 'replica', 'primary', 'b changed from replica to primary'],
+    ['traffic', 'overflow["dci"]', 0, 40, 'dci started to drop frames (queue full)'],
     ['ospf', 'state["a","b"]', 'full', 'init', 'a lost its OSPF adjacency with b'],
-    ['isis', 'state["a","b"]', 'initializing', 'up', 'a had its IS-IS adjacency with b up'],
+    ['isis', 'state["a","b"]', 'initializing', 'up', 'a established its IS-IS adjacency with b'],
     ['bgp', 'state["a","b"]', 'established', 'idle', 'a lost its BGP session with b'],
-    ['bfd', 'diagnostic["a","b"]', 'none', 'path-down', 'the diagnostic of a for b was path-down'],
+    [
+      'bfd',
+      'diagnostic["a","b"]',
+      'none',
+      'path-down',
+      'a reported BFD diagnostic path-down for b',
+    ],
     ['routes', 'via["a","::/0"]', 'b', 'c', 'a had the next hop c for ::/0'],
-    ['arp', 'owner["h"]', 'a', 'b', 'h had 2001:db8::1 at b'],
-    ['conntrack', 'survived', 0, 2, 'a session had gone on through the other firewall'],
-    ['path', 'way', 'ab', 'ac > cb', 'packets went by ac > cb'],
-    ['dns', 'answer', '::1', '::2', 'a lookup gave ::2'],
-    ['matrix', 'cut', 'none', 'a > b', 'these did not get through: a > b'],
+    ['arp', 'owner["h"]', 'a', 'b', 'h resolved 2001:db8::1 to b'],
+    ['conntrack', 'survived', 0, 2, 'a session continued through the other firewall'],
+    ['path', 'way', 'ab', 'ac > cb', 'packets took the path ac > cb'],
+    ['dns', 'answer', '::1', '::2', 'a DNS lookup returned ::2'],
+    ['matrix', 'cut', 'none', 'a > b', 'unreachable (sender > receiver): a > b'],
     ['http', 'problem', 'none', 'refused', 'a request failed: refused'],
-    ['ledger', 'told["c"]', 'acked', 'failed', 'a request of c failed'],
+    ['ledger', 'told["c"]', 'acked', 'failed', 'a request from c failed'],
   ];
   for (const [kind, path, from, to, text] of rules) {
     it(`has ${kind} say: ${text}`, () => {
