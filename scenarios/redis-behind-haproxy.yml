@@ -19,10 +19,8 @@ params:
     max: 2
     about: 'replicas that a master needs to accept writes (min-replicas-to-write)'
   reconnect:
-    {
-      default: true,
-      about: 'true: a new connection for each write; false: clients keep their connection',
-    }
+    default: true
+    about: 'true: a new connection for each write; false: clients keep their connection'
   loss:
     default: 30%
     min: 0%

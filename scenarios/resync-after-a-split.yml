@@ -14,7 +14,9 @@ params:
     min: 1MiB
     about: "size of each member's write-set cache (Galera's default is 128MiB)"
   data:
-    { default: 12MiB, min: 12MiB, about: 'size of the InnoDB tablespace (other files add 30 MB)' }
+    default: 12MiB
+    min: 12MiB
+    about: 'size of the InnoDB tablespace (other files add 30 MB)'
   rate: { default: 20mbit, about: 'bandwidth of the inter-site link after it recovers' }
 
 observe:

@@ -13,12 +13,10 @@ params:
     max: 50%
     about: 'random packet loss in each direction between load balancer and server'
   lasting:
-    {
-      default: 60s,
-      min: 10s,
-      max: 1h,
-      about: 'duration of each loss step (first at one site, then at both)',
-    }
+    default: 60s
+    min: 10s
+    max: 1h
+    about: 'duration of each loss step (first at one site, then at both)'
 
 observe:
   fib: { routes: { nodes: [router], prefixes: [192.0.2.2/32, 192.0.2.3/32] } }

@@ -24,12 +24,10 @@ params:
     max: 100ms
     about: one-way delay between the sites in the client VLAN, which also carries conntrackd traffic
   back:
-    {
-      default: 6ms,
-      min: 1ms,
-      max: 100ms,
-      about: 'one-way delay between the sites in the server VLAN',
-    }
+    default: 6ms
+    min: 1ms
+    max: 100ms
+    about: 'one-way delay between the sites in the server VLAN'
 
 observe:
   gateway: { arp: { address: 10.0.10.1, nodes: [client] } }

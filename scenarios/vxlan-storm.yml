@@ -11,12 +11,10 @@ lab:
 params:
   rate: { default: 5k/s, min: 1/s, max: 20k/s, about: 'broadcast rate of the faulty card' }
   size:
-    {
-      default: 100B,
-      min: 60B,
-      max: 1464B,
-      about: 'size of each broadcast frame (the tunnel adds 50 bytes)',
-    }
+    default: 100B
+    min: 60B
+    max: 1464B
+    about: 'size of each broadcast frame (the tunnel adds 50 bytes)'
   dci: { default: 2mbit, min: 100kbit, max: 10mbit, about: 'bandwidth of the inter-site link' }
   control:
     default: 1000000
