@@ -33,3 +33,6 @@ export async function waitUntil<Argument>(
     await page.waitForTimeout(20);
   }
 }
+
+/** A script for `page.evaluate` that opens every collapsed section of a report. */
+export const OPEN_SECTIONS: string = `document.querySelectorAll('details.print-open').forEach((details) => { details.open = true; })`;

@@ -25,7 +25,8 @@ describe('convergence in report.html', () => {
     reportSchema.parse(JSON.parse(files['report.json']));
     page = await browser.newPage({ viewport: { width: 1440, height: 900 }, bypassCSP: true });
     await page.setContent(files['report.html']);
-    first = page.getByRole('group', { name: 'cut begins at 10 s' });
+    await page.locator('#convergence').click();
+    first = page.getByRole('group', { name: 'cut starts at 10 s' });
   });
 
   after(() => browser?.close());
@@ -51,9 +52,9 @@ describe('convergence in report.html', () => {
     const links = page.getByRole('navigation', { name: 'Sections' }).getByRole('link');
     const titles = await links.allInnerTexts();
     assert.equal(titles.length, await page.locator('main h2').count());
-    assert.equal(titles[titles.indexOf('Timeline') + 1], 'Convergence');
+    assert.deepEqual(titles.slice(0, 4), ['Timeline', 'Topology', 'Events', 'Convergence']);
     await links.getByText('Convergence').click();
-    assert.equal(await page.evaluate('document.activeElement.id'), 'convergence');
+    assert.equal(await page.evaluate('document.activeElement.firstChild.id'), 'convergence');
     assert.ok((await page.evaluate('window.scrollY')) > 0);
   });
 

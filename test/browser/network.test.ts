@@ -61,8 +61,8 @@ describe('the network in report.html', function () {
 
   it('begins with a moment that is worth a look, and says which', async () => {
     const page = await open('small.html');
-    assert.match(await page.locator('.net-moment').innerText(), /^at 15 s, in the middle of cut$/);
-    assert.deepEqual(await words(page), ['dci cut, from sw-a to sw-b (step cut)', 'fw-a master']);
+    assert.match(await page.locator('.net-moment').innerText(), /^at 15 s, during step “cut”$/);
+    assert.deepEqual(await words(page), ['dci: cut, from sw-a to sw-b (step cut)', 'fw-a: master']);
     await page.context().close();
   });
 
@@ -76,7 +76,7 @@ describe('the network in report.html', function () {
     ]);
     await page.getByRole('button', { name: 'Next change' }).press('ArrowRight');
     assert.equal(await at(page), '30 s');
-    assert.deepEqual(await words(page), ['fw-b master']);
+    assert.deepEqual(await words(page), ['fw-b: master']);
     await page.locator('h1').click();
     await page.keyboard.press(',');
     await page.keyboard.press(',');
@@ -87,7 +87,7 @@ describe('the network in report.html', function () {
   it('follows the slider of the timeline', async () => {
     const page = await open('small.html');
     await page.getByRole('slider').fill('40000');
-    assert.deepEqual(await words(page), ['fw-b master']);
+    assert.deepEqual(await words(page), ['fw-b: master']);
     assert.equal(await page.locator('.link-now').count(), 0);
     await page.context().close();
   });
@@ -95,7 +95,7 @@ describe('the network in report.html', function () {
   for (const motion of ['reduce', 'no-preference'] as const) {
     it(`plays to the end, and stops where it is told to (motion: ${motion})`, async () => {
       const page = await open('small.html', motion);
-      await page.getByLabel('Pace').selectOption('fast');
+      await page.getByLabel('Speed').selectOption('fast');
       await page.getByRole('button', { name: 'Play' }).click();
       await page.locator('.net-moment b').getByText('50 s', { exact: true }).waitFor();
       await page.getByRole('button', { name: 'Play' }).click();

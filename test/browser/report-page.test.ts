@@ -14,7 +14,7 @@ import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { always, makeRun } from '../unit/check/make-run.ts';
 import { splitBrain } from '../unit/ledger/split-brain.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { startChromium, waitUntil } from './chromium.ts';
+import { OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -103,6 +103,7 @@ describe('report.html in a browser', function () {
         if (name !== 'usual.html' && (scheme === 'light') === (width === 1440)) continue;
         it(`${name}, ${scheme}, ${String(width)} px: no axe violation, no trouble, nothing wider than the page`, async () => {
           const { page, troubles } = await open(name, { width, scheme });
+          await page.evaluate(OPEN_SECTIONS);
           // through the debugger: the page's own policy lets no other script in
           const found = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
           const { violations } = found as {
@@ -121,7 +122,10 @@ describe('report.html in a browser', function () {
 
   it('says the verdict, and shows the failing check first', async () => {
     const { page } = await open('usual.html');
-    assert.match(await page.locator('.answer').innerText(), /^Dual master stays within budget: /);
+    assert.match(
+      await page.locator('.answer').innerText(),
+      /^Failed: "dual master stays within budget"/,
+    );
     assert.match(await page.locator('.check').first().innerText(), /dual master/);
     assert.equal(await page.locator('.pill').innerText(), 'Fail');
     await page.context().close();
@@ -169,7 +173,7 @@ describe('report.html in a browser', function () {
     await page.getByRole('button', { name: 'Zoom in' }).focus();
     await page.keyboard.press('Enter');
     assert.equal(await page.getByRole('button', { name: 'Whole run' }).isEnabled(), true);
-    await page.locator('summary').first().focus();
+    await page.locator('.excerpt summary').first().focus();
     await page.keyboard.press('Enter');
     assert.equal(await page.locator('.excerpt pre').first().isVisible(), true);
     await page.getByRole('searchbox').fill('several');
@@ -180,6 +184,7 @@ describe('report.html in a browser', function () {
 
   it('reaches every control by Tab', async () => {
     const { page } = await open('usual.html');
+    await page.evaluate(OPEN_SECTIONS);
     const all = await page.evaluate(
       `document.querySelectorAll('button:not([disabled]), input, summary, [tabindex="0"]').length`,
     );
@@ -213,7 +218,7 @@ describe('report.html in a browser', function () {
     const here = page.locator('.log tr.here');
     assert.match(
       await here.innerText(),
-      /212\.939 s\s+gw\.masters = 2 for 1\.39\ss, which counts against/,
+      /212\.939 s\s+gw\.masters = 2 for 1\.39\ss, a violation of/,
     );
     assert.equal(await here.isVisible(), true);
     const next = await here.locator('xpath=following-sibling::tr[1]').innerText();
@@ -221,7 +226,7 @@ describe('report.html in a browser', function () {
     assert.equal(hashOf(page), '#t=212.939s');
     // frames are among them, and go when nobody wants them
     assert.ok((await page.locator('.log tr.frame').count()) > 0);
-    await page.getByLabel('control frames').uncheck();
+    await page.getByLabel('control packets').uncheck();
     assert.equal(await page.locator('.log tr.frame').count(), 0);
     await page.locator('.log tr.signal .link').first().click();
     assert.notEqual(hashOf(page), '#t=212.939s');
@@ -232,10 +237,13 @@ describe('report.html in a browser', function () {
     const { page } = await open('usual.html');
     const said = page.locator('.log tr.here');
     await page.mouse.click(...(await placeOf(page, 'track vrrp, sw-a to sw-b', 30_310)));
-    assert.match(await said.innerText(), /30\.31 s\s+a frame of vrrp, sw-a to sw-b: lost/);
+    assert.match(
+      await said.innerText(),
+      /30\.31 s\s+control packet \(vrrp, sw-a to sw-b\): dropped/,
+    );
     await page.locator('.step-bar', { hasText: 'flapping' }).click();
     assert.match(await said.innerText(), /340 s\s+step flapping: /);
-    await page.getByRole('button', { name: 'Close the events' }).click();
+    await page.getByRole('button', { name: 'Close the event panel' }).click();
     await page.mouse.click(...(await placeOf(page, 'plot loss', 100_500)));
     assert.match(await said.innerText(), /loss: users-a \d/);
     await page.context().close();
@@ -257,7 +265,7 @@ describe('report.html in a browser', function () {
     assert.match(await page.locator('#log').innerText(), /around 31\.939 s/);
     await page.goBack();
     assert.equal(hashOf(page), '');
-    assert.equal(await page.locator('#log').innerText(), 'What happened');
+    assert.equal(await page.locator('#log').innerText(), 'Events');
     await page.goForward();
     assert.match(await page.locator('#log').innerText(), /around 31\.939 s/);
     await page.context().close();
@@ -272,7 +280,10 @@ describe('report.html in a browser', function () {
     assert.ok((await page.evaluate<number>('scrollY')) > 300);
     for (const wrong of ['#t=9000s', '#t=%3Cimg%20src=x%3E', '#t=1s&from=9s&to=3s']) {
       const other = await open(`usual.html${wrong}`);
-      assert.match(await other.page.locator('.tools .at').innerText(), /no moment “t=/);
+      assert.match(
+        await other.page.locator('.tools .at').innerText(),
+        /time “t=.*” is not in this run/,
+      );
       assert.equal(await other.page.locator('.events.open').count(), 0);
       assert.deepEqual(other.troubles, []);
       await other.page.context().close();
@@ -312,7 +323,7 @@ describe('report.html in a browser', function () {
     await page.keyboard.press('Escape');
     assert.equal(await page.locator('.events.open').count(), 0);
     await page.keyboard.press('Escape');
-    assert.equal(await title.innerText(), 'What happened');
+    assert.equal(await title.innerText(), 'Events');
     // the name of a signal: from change to change
     await page.getByRole('button', { name: 'gw.masters' }).focus();
     await page.keyboard.press('ArrowRight');
@@ -325,7 +336,7 @@ describe('report.html in a browser', function () {
     await page.keyboard.press('ArrowLeft');
     assert.match(await page.locator('.log tr.here').innerText(), /31\.939 s/);
     await page.keyboard.press('?');
-    assert.match(await page.getByRole('dialog').innerText(), /next and previous violation/);
+    assert.match(await page.getByRole('dialog').innerText(), /next or previous violation/);
     const found = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
     assert.deepEqual(
       (found as { violations: { id: string }[] }).violations.map(({ id }) => id),

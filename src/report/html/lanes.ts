@@ -4,6 +4,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { signalsOf } from '../../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { Report } from '../report.ts';
+import { badValues } from './bad-values.ts';
 import type { PageLane } from './page-data.ts';
 
 /** More changes than this become buckets. A page draws as many as its screen has columns: the rest is there for who zooms in. */
@@ -48,6 +49,7 @@ export function lanesOf({ histories, plan, report, span }: LaneSource): PageLane
       unit: described?.unit ?? '',
       summary: described?.summary.text ?? '',
       asked: isAsked,
+      badValues: badValues({ name: history.name, type, steps }, plan),
       steps,
     });
   }

@@ -6,7 +6,7 @@ import { countedText } from '../ledger-words.ts';
 import { fewSteps } from './lanes.ts';
 import type { PageLane } from './page-data.ts';
 
-const TOLD = { acked: 'acknowledged', failed: 'refused', unknown: 'unknown' } as const;
+const TOLD = { acked: 'acknowledged', failed: 'rejected', unknown: 'unknown' } as const;
 
 /** A lane for each client: what it was told of each record, and which of those that it was told are kept are not. */
 export function ledgerLanes(accounts: readonly LedgerAccount[], span: Span): PageLane[] {
@@ -14,13 +14,14 @@ export function ledgerLanes(accounts: readonly LedgerAccount[], span: Span): Pag
     account.clients.map(({ client, told, lost }): PageLane => {
       const fates = account.fates.filter((fate) => fate.client === client);
       return {
-        name: `${account.ledger} of ${client}`,
+        name: `${account.ledger}: ${client}`,
         owner: account.ledger,
-        about: `what ${client} was told of each record, from when it began to write it; lost: acknowledged, and not there in the end`,
+        about: `the result of each write by ${client}, shown from the start of the write; "lost" means acknowledged, but missing at the end of the run`,
         type: 'state',
         unit: '',
-        summary: `${countedText(told.acked)} acknowledged, ${countedText(lost)} of them lost, ${countedText(told.failed)} refused, ${countedText(told.unknown)} unknown`,
+        summary: `${countedText(told.acked)} acknowledged (${countedText(lost)} lost), ${countedText(told.failed)} rejected, ${countedText(told.unknown)} unknown`,
         asked: true,
+        badValues: ['lost'],
         toned: true,
         steps: fewSteps(stepsOf(fates, account.untilNs, span), span),
       };

@@ -1,14 +1,16 @@
 import { wayText } from '../../check/dose-text.ts';
 import type { SignalHistories } from '../../check/signal-history.ts';
+import { countText } from '../../check/words.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { failureText } from '../../probe/requests/failure.ts';
-import type { RunEvent } from '../../record/events.ts';
+import type { Phase, RunEndReason, RunEvent } from '../../record/events.ts';
+import type { StepEdge } from '../../record/step-events.ts';
 import type { ReportSource } from '../report-json.ts';
-import { stepEdgeText } from '../step-edge-text.ts';
 import { frameFate, frameText } from '../frames.ts';
 import type { Report } from '../report.ts';
 import { shownValue } from '../signal-summary.ts';
 import type { PageLane, PageLine } from './page-data.ts';
+import { lastingChanges } from './probe-noise.ts';
 
 const MOST_LINES = 20_000;
 /** this close to a fault's edge or a violation, ms, every line is worth more than far from them */
@@ -18,6 +20,24 @@ const MOST_VIOLATIONS = 300;
 
 /** what counts frames, before what acts on them: every fault has it */
 const COUNTERS = /counter name "[^"]*"; /gu;
+
+const PHASES: Readonly<Record<Phase, string>> = {
+  'set-up': 'lab is starting',
+  ready: 'lab is ready',
+  timeline: 'timeline started',
+  recovery: 'recovery started',
+  settled: 'final checks started',
+  'tear-down': 'cleanup started',
+};
+
+const END_REASONS: Readonly<Record<RunEndReason, string>> = {
+  completed: 'run completed',
+  'never-ready': 'run ended: the lab never became ready',
+  interrupted: 'run ended: interrupted',
+  'lab-failed': 'run ended: the lab failed',
+  stalled: 'run ended: stalled',
+  bug: 'run ended: internal error',
+};
 
 interface LogSource {
   readonly source: ReportSource;
@@ -32,10 +52,23 @@ export function logOf({ source, histories, report, lanes }: LogSource): {
   readonly leftOut: number;
 } {
   const shown = new Set(lanes.map(({ name }) => name));
-  const { topology } = source.run.plan;
+  const { plan } = source.run;
+  const { topology } = plan;
+  const context: LineContext = {
+    ...{ shown, histories, topology },
+    lasting: lastingChanges(histories, plan),
+    descriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
+    stepBounds: new Set(
+      source.events.flatMap((event) =>
+        event.type === 'edge' && (event.edge === 'start' || event.edge === 'end')
+          ? boundKey(event)
+          : [],
+      ),
+    ),
+  };
   const lines: PageLine[] = [];
   for (const event of source.events) {
-    const line = lineOf(event, { shown, histories, topology });
+    const line = lineOf(event, context);
     if (line !== undefined) lines.push(line);
   }
   for (const story of source.frames) {
@@ -53,6 +86,31 @@ interface LineContext {
   readonly shown: ReadonlySet<string>;
   readonly histories: SignalHistories;
   readonly topology: Topology;
+  /** See `lastingChanges`. */
+  readonly lasting: ReadonlyMap<string, ReadonlySet<number>>;
+  /** The description of each step, by id. */
+  readonly descriptions: ReadonlyMap<string, string>;
+  /** The `boundKey` of the start and the end of each step. */
+  readonly stepBounds: ReadonlySet<string>;
+}
+
+function boundKey({ step, scheduled }: StepEdge): string {
+  return `${step} ${String(scheduled)}`;
+}
+
+function stepLine(event: StepEdge, context: LineContext): Omit<PageLine, 't'> {
+  const { step, edge, row } = event;
+  const description = context.descriptions.get(step) ?? '';
+  const text = {
+    start: `step "${step}" started${description === '' ? '' : `: ${description}`}`,
+    end: `step "${step}" ended`,
+    on: `step "${step}": fault active`,
+    off: `step "${step}": fault cleared`,
+    row: `step "${step}": trace row ${String(row)} applied`,
+  }[edge];
+  // A fault that starts or ends together with its step needs no second line.
+  const isImplied = (edge === 'on' || edge === 'off') && context.stepBounds.has(boundKey(event));
+  return { kind: isImplied || edge === 'row' ? 'detail' : 'fault', text };
 }
 
 function lineOf(event: RunEvent, context: LineContext): PageLine | undefined {
@@ -63,51 +121,68 @@ function lineOf(event: RunEvent, context: LineContext): PageLine | undefined {
       if (!shown.has(event.signal)) return undefined;
       const at = Math.round((event.since ?? event.t) / 1e3) / 1e3;
       const value = shownValue(event.value, histories.get(event.signal));
-      return { t: at, kind: 'signal', text: `${event.signal} = ${value}` };
+      const isNoise = context.lasting.get(event.signal)?.has(event.since ?? event.t) === false;
+      return { t: at, kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
     }
     case 'edge':
-      return { t, kind: 'fault', text: `${event.step} ${stepEdgeText(event)}` };
+      return { t, ...stepLine(event, context) };
     case 'triggered':
-      return { t, kind: 'fault', text: `${event.step} ${event.edge} triggered: ${event.text}` };
+      return {
+        t,
+        kind: 'fault',
+        text: `step "${event.step}": ${event.edge} triggered by ${event.text}`,
+      };
     case 'target':
-      return { t, kind: 'fault', text: `${event.step} ${event.by} is ${event.names.join(', ')}` };
+      return {
+        t,
+        kind: 'fault',
+        text: `step "${event.step}" selected ${event.names.join(', ')} (${event.by})`,
+      };
     case 'guard':
-      return { t, kind: 'fault', text: `guard ${event.guard} tripped: ${event.text}` };
+      return { t, kind: 'fault', text: `guard "${event.guard}" tripped: ${event.text}` };
     case 'act': {
       const how = event.problem ?? `exit code ${String(event.rc)}`;
       return {
         t,
         kind: 'run',
-        text: `${event.step}, as ${event.node}: ${event.argv.join(' ')}: ${how}`,
+        text: `step "${event.step}" ran a command on ${event.node}: ${event.argv.join(' ')} (${how})`,
       };
     }
     case 'request-failed':
       // Without details, the change of the signal `problem` says the same.
       if (event.detail === undefined && event.output === undefined) return undefined;
-      return { t, kind: 'signal', text: `a request of ${event.probe} ${failureText(event)}` };
+      return { t, kind: 'signal', text: `${event.probe}: request ${failureText(event)}` };
     case 'skipped':
-      return { t, kind: 'fault', text: `${event.step} not injected: ${event.reason}` };
+      return { t, kind: 'fault', text: `step "${event.step}" was skipped: ${event.reason}` };
     case 'in-force': {
       const way = wayText(event.link, event.direction, topology);
       const readBack = event.readBack.replaceAll(COUNTERS, '');
-      return { t, kind: 'fault', text: `${event.step} read back on ${way}: ${readBack}` };
+      return {
+        t,
+        kind: 'detail',
+        text: `step "${event.step}": kernel configuration on ${way}: ${readBack}`,
+      };
     }
     case 'phase':
-      return { t, kind: 'run', text: event.phase };
+      return { t, kind: 'run', text: PHASES[event.phase] };
     case 'service-exited': {
-      const how = event.signal ?? String(event.code);
+      const how = event.signal ?? `exit code ${String(event.code)}`;
       return { t, kind: 'run', text: `${event.service} on ${event.node} exited (${how})` };
     }
     case 'not-back':
       return { t, kind: 'run', text: event.what.join('; ') };
     case 'gap':
-      return { t, kind: 'run', text: `${String(event.lost)} records of ${event.source} lost` };
+      return {
+        t,
+        kind: 'run',
+        text: `lost ${countText(event.lost, 'record')} from ${event.source}`,
+      };
     case 'recovered':
-      return { t, kind: 'run', text: 'recovered' };
+      return { t, kind: 'run', text: 'lab recovered' };
     case 'not-recovered':
-      return { t, kind: 'run', text: 'not recovered in time' };
+      return { t, kind: 'run', text: 'lab did not recover in time' };
     case 'run-ended':
-      return { t, kind: 'run', text: `run ended: ${event.reason}` };
+      return { t, kind: 'run', text: END_REASONS[event.reason] };
     default:
       return undefined;
   }
@@ -123,7 +198,8 @@ function kept(
   const ranks = Float64Array.from(lines, (line) => {
     const awayMs = toNearest(line.t);
     if (line.kind === 'fault' || line.kind === 'run') return awayMs;
-    return awayMs + (awayMs <= NEAR_MS ? 1 : line.kind === 'frame' ? 3 : 2) * FAR_MS;
+    const isBulk = line.kind === 'frame' || line.kind === 'probe';
+    return awayMs + (awayMs <= NEAR_MS ? 1 : isBulk ? 3 : 2) * FAR_MS;
   });
   const limit = Float64Array.from(ranks).sort()[MOST_LINES] ?? Infinity;
   const chosen = lines.filter((_, i) => (ranks[i] ?? Infinity) < limit);

@@ -65,6 +65,8 @@ export interface PageLane {
   readonly summary: string;
   /** a check or a measure reads it */
   readonly asked: boolean;
+  /** The values that mean an outage or another fault. They are drawn in red. */
+  readonly badValues?: readonly (number | string | boolean | null)[];
   /** its states are what clients were told of their records, and have colours of their own */
   readonly toned?: true;
   /** several values changed too fast to be drawn: null is not known, '~' is many values in one bucket */
@@ -104,8 +106,12 @@ export interface PageSeries {
 
 export interface PageLine {
   readonly t: number;
-  /** daemon: a line of its own log */
-  readonly kind: 'signal' | 'fault' | 'frame' | 'daemon' | 'run';
+  /**
+   * - daemon: a line from a daemon's log
+   * - probe: a short change of a probe signal, such as one lost ping
+   * - detail: how a fault was applied, such as its nftables rule
+   */
+  readonly kind: 'signal' | 'fault' | 'frame' | 'daemon' | 'run' | 'probe' | 'detail';
   /** whose line it is, where it is one node's */
   readonly node?: string;
   readonly text: string;

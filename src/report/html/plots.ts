@@ -171,7 +171,7 @@ function describe(
     ms += lasted;
     high = Math.max(high, highs[i] ?? one);
   });
-  return `${name}: mean ${trimmed(sum / Math.max(1, ms), 1)} ${unit}, highest ${trimmed(high, 1)} ${unit}`;
+  return `${name}: mean ${trimmed(sum / Math.max(1, ms), 1)} ${unit}, maximum ${trimmed(high, 1)} ${unit}`;
 }
 
 function rounded(value: number): number {

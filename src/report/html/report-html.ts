@@ -16,6 +16,6 @@ export function reportHtml(data: PageData, assets: PageAssets): string {
 <p>${quotedMarkup(verdict.reason)}</p>
 <p>${quotedMarkup(`${paceText(run)}, ${kernelText(run)}, seed ${String(run.seed)}`)}</p>
 <ul>${said.join('')}</ul>
-<p>The timeline needs a script, which is in this file.</p>`;
+<p>Enable JavaScript to see the timeline and the full report. No network access is needed.</p>`;
   return htmlPage({ title, data: packed(data), plain }, assets);
 }

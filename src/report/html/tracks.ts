@@ -1,3 +1,4 @@
+import { countText } from '../../check/words.ts';
 import { groupBy } from '../../group-by.ts';
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -41,7 +42,7 @@ function trackOf(stories: readonly FrameStory[], topology: Topology): PageTrack[
   const lostMs = timesMs(({ leftNs }) => leftNs === 'never');
   const unknownMs = timesMs(({ leftNs }) => leftNs === 'not-known');
   const passed = timesMs(({ leftNs }) => typeof leftNs === 'number');
-  const notKnown = unknownMs.length === 0 ? '' : `, ${String(unknownMs.length)} not known`;
+  const notKnown = unknownMs.length === 0 ? '' : `, ${String(unknownMs.length)} unknown`;
   const every = Math.max(1, Math.ceil(passed.length / MOST_TICKS));
   return [
     {
@@ -50,7 +51,7 @@ function trackOf(stories: readonly FrameStory[], topology: Topology): PageTrack[
       passedMs: passed.filter((_, i) => i % every === 0),
       lostMs,
       unknownMs,
-      summary: `${String(stories.length)} frames, ${String(lostMs.length)} lost${notKnown}`,
+      summary: `${countText(stories.length, 'packet')}, ${String(lostMs.length)} dropped${notKnown}`,
     },
   ];
 }

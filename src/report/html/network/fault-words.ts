@@ -39,7 +39,7 @@ function wordsOf(dose: AskedDose, takesAll: boolean): string | readonly [] {
     case 'loss':
       return takesAll ? [] : `loss ${doseText('loss', dose.ratio)}`;
     case 'duplicate':
-      return `copies ${doseText('duplicate', dose.ratio)}`;
+      return `duplicates ${doseText('duplicate', dose.ratio)}`;
     case 'delay':
       return `delay ${doseText('delay', dose.ns)}`;
     case 'rate':

@@ -32,11 +32,12 @@ export function shownLife(
     // what ends with the lab says nothing
     if (event.t > span.toNs) break;
     if (event.type === 'node-down') {
-      const why = event.end !== undefined ? 'ended' : isTaken(event.node, event.t) ? 'off' : FENCED;
+      const why =
+        event.end !== undefined ? 'exited' : isTaken(event.node, event.t) ? 'off' : FENCED;
       set(event.node, '', event.t, why);
     } else if (event.type === 'node-up') set(event.node, '', event.t, null);
     else if (event.type === 'service-exited') {
-      set(event.node, event.service, event.t, `${event.service} ended`);
+      set(event.node, event.service, event.t, `${event.service} exited`);
     } else if (event.type === 'service-started') set(event.node, event.service, event.t, null);
   }
   return [...lives.values()].map(({ node, steps }) => {

@@ -4,12 +4,16 @@ import { lookAt } from './state.ts';
 import { glued } from './words.ts';
 
 /** The chain of events under a failed check; each moment leads to the timeline. */
-export function Chain({ chain }: { readonly chain: ReportChain }) {
+export function Chain({
+  chain,
+  isOpen,
+}: {
+  readonly chain: ReportChain;
+  readonly isOpen: boolean;
+}) {
   return (
-    <div class="chain">
-      <p class="chain-note">
-        What happened, in order of time. <code>chaos why</code> finds the step that caused it.
-      </p>
+    <details class="chain print-open" open={isOpen}>
+      <summary>Chain of events</summary>
       <ol>
         {chain.events.map((event, i) => (
           <li key={i} class={`chain-${event.type}`}>
@@ -26,7 +30,10 @@ export function Chain({ chain }: { readonly chain: ReportChain }) {
           </li>
         ))}
       </ol>
-      {chain.omitted > 0 && <p class="chain-note">{omittedText(chain)}</p>}
-    </div>
+      <p class="chain-note">
+        {chain.omitted > 0 && `${omittedText(chain)} `}
+        Run <code>chaos why</code> to find the step that caused the failure.
+      </p>
+    </details>
   );
 }

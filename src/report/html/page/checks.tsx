@@ -1,7 +1,9 @@
-import { budgetText, marginText, msText, OUTCOME_WORDS, spanMsText } from '../../figures.ts';
+import { countText } from '../../../check/words.ts';
+import { budgetText, marginText, msText, spanMsText } from '../../figures.ts';
 import type { ReportCheck } from '../../report.ts';
 import type { FurtherViolations } from '../page-data.ts';
 import { Chain } from './chain.tsx';
+import { CollapsedSection } from './collapsed-section.tsx';
 import { data, lookAt } from './state.ts';
 import { violationText } from './violations.ts';
 import { glued } from './words.ts';
@@ -9,43 +11,107 @@ import { glued } from './words.ts';
 /** more violations than this are in the strip, and not as buttons */
 const MOST_BUTTONS = 5;
 
-/** Every expectation with what was seen, what was allowed, and when it went wrong. */
-export function Checks() {
-  const { report } = data;
-  if (report.checks.length === 0) return null;
+type Outcome = ReportCheck['outcome'];
+
+const OUTCOME_LABELS: Readonly<Record<Outcome, string>> = {
+  fail: 'Failed',
+  inconclusive: 'Inconclusive',
+  known: 'Expected failure',
+  pass: 'Passed',
+};
+
+const LIMIT_LABELS: Readonly<Record<ReportCheck['budget'][number]['of'], string>> = {
+  longest: 'Longest',
+  total: 'Total',
+  episodes: 'Episodes',
+  within: 'Took',
+};
+
+/** The checks that need attention. They appear above the timeline. */
+export function FailedChecks() {
   return (
-    <section aria-labelledby="checks">
-      <h2 id="checks">Checks</h2>
-      <ul class="checks">
-        {worstFirst(report.checks).map((check) => (
-          <Check key={check.name} check={check} />
-        ))}
-      </ul>
+    <>
+      <OpenChecks id="checks" title="Failed checks" outcome="fail" />
+      {data.isGoingOn !== true && (
+        <OpenChecks id="inconclusive-checks" title="Inconclusive checks" outcome="inconclusive" />
+      )}
+    </>
+  );
+}
+
+/** The remaining checks. They appear below the timeline, collapsed. */
+export function OtherChecks() {
+  return (
+    <>
+      {data.isGoingOn === true && (
+        <CollapsedChecks id="pending-checks" title="Pending checks" outcome="inconclusive" />
+      )}
+      <CollapsedChecks id="expected-failures" title="Expected failures" outcome="known" />
+      <CollapsedChecks id="passed-checks" title="Passed checks" outcome="pass" />
+    </>
+  );
+}
+
+interface GroupProps {
+  readonly id: string;
+  readonly title: string;
+  readonly outcome: Outcome;
+}
+
+function OpenChecks({ id, title, outcome }: GroupProps) {
+  const checks = checksWith(outcome);
+  if (checks.length === 0) return null;
+  return (
+    <section aria-labelledby={id}>
+      <h2 id={id}>{title}</h2>
+      <CheckList checks={checks} />
     </section>
   );
 }
 
-const ORDER = { fail: 0, inconclusive: 1, known: 2, pass: 3 } as const;
+function CollapsedChecks({ id, title, outcome }: GroupProps) {
+  const checks = checksWith(outcome);
+  if (checks.length === 0) return null;
+  const summary = `${String(checks.length)} of ${countText(data.report.checks.length, 'check')}`;
+  return (
+    <CollapsedSection id={id} title={title} summary={summary}>
+      <CheckList checks={checks} />
+    </CollapsedSection>
+  );
+}
 
-function worstFirst(checks: readonly ReportCheck[]): readonly ReportCheck[] {
-  return [...checks].sort((a, b) => ORDER[a.outcome] - ORDER[b.outcome]);
+function checksWith(outcome: Outcome): readonly ReportCheck[] {
+  return data.report.checks.filter((check) => check.outcome === outcome);
+}
+
+function CheckList({ checks }: { readonly checks: readonly ReportCheck[] }) {
+  return (
+    <ul class="checks">
+      {checks.map((check) => (
+        <Check key={check.name} check={check} />
+      ))}
+    </ul>
+  );
 }
 
 function Check({ check }: { readonly check: ReportCheck }) {
   const margin = marginText(check.margin);
+  const isPending = data.isGoingOn === true && check.outcome === 'inconclusive';
   return (
     <li class={`check ${check.outcome}`}>
       <div class="check-what">
         <h3>
-          <span class={`badge ${check.outcome}`}>{OUTCOME_WORDS[check.outcome]}</span>
-          {check.name}
+          <span class={`badge ${check.outcome}`}>
+            {isPending ? 'Pending' : OUTCOME_LABELS[check.outcome]}
+          </span>{' '}
+          “{check.name}”
         </h3>
-        <p class="observed">
-          {glued(check.observed)}
-          {margin !== '' && <span class="margin"> margin {glued(margin)}</span>}
-        </p>
         <p class="expected">
-          <code>{glued(check.expected)}</code>
+          Expected: <code>{glued(check.expected)}</code>
+        </p>
+        <p class="observed">
+          <span class="dim">Observed:</span> {glued(check.observed)}{' '}
+          {margin !== '' && <span class="margin">(margin: {glued(margin)})</span>}
         </p>
         {check.notes.map((note) => (
           <p class="note" key={note}>
@@ -62,10 +128,12 @@ function Check({ check }: { readonly check: ReportCheck }) {
         <Strip check={check} />
         <Violations check={check} />
       </div>
-      {check.chain !== undefined && <Chain chain={check.chain} />}
+      {check.chain !== undefined && (
+        <Chain chain={check.chain} isOpen={check.outcome === 'known'} />
+      )}
       {check.excerpt.length > 0 && (
         <details class="excerpt">
-          <summary>What the wires said around the first violation</summary>
+          <summary>Packets and signals around the first violation</summary>
           <pre tabIndex={0}>
             {check.excerpt.map((line) => (
               <span key={line} class={lineClass(line)}>
@@ -96,10 +164,9 @@ function Meter({ use, outcome }: MeterProps) {
   const full =
     Math.max(use.allowed, Number.isFinite(observed) ? observed : use.allowed * 1.25) * 1.12;
   const share = Math.min(1, observed / full) * 100;
-  const label = use.of === 'episodes' ? 'episodes' : use.of;
   return (
     <div class={`meter ${over ? 'over' : 'within'} ${outcome}`}>
-      <span class="meter-name">{label}</span>
+      <span class="meter-name">{LIMIT_LABELS[use.of]}</span>
       <span class="meter-bar" aria-hidden="true">
         <span class="meter-fill" style={{ width: `${String(share)}%` }} />
         <span class="meter-limit" style={{ left: `${String((use.allowed / full) * 100)}%` }} />
@@ -110,9 +177,9 @@ function Meter({ use, outcome }: MeterProps) {
 }
 
 function useText(use: ReportCheck['budget'][number]): string {
-  if (use.unit === 'episodes') return `${String(use.observed ?? 0)} of ${String(use.allowed)}`;
-  const seen = use.observed === null ? 'never' : msText(use.observed);
-  return `${seen} of ${msText(use.allowed)}`;
+  if (use.unit === 'episodes') return `${String(use.observed ?? 0)} (limit ${String(use.allowed)})`;
+  const missing = data.isGoingOn === true ? 'pending' : 'never';
+  return `${use.observed === null ? missing : msText(use.observed)} (limit ${msText(use.allowed)})`;
 }
 
 /** The whole run as a strip: the window that was judged, and what went wrong in it. */
@@ -129,19 +196,29 @@ function Strip({ check }: { readonly check: ReportCheck }) {
         `M${at(x(fromMs))} 1h${at(Math.max(1.5, x(toMs) - x(fromMs)))}v10h-${at(Math.max(1.5, x(toMs) - x(fromMs)))}z`,
     )
     .join('');
-  const said = `judged ${spanMsText(window)}; ${budgetText(check.budget) || check.observed}`;
+  const said = `Evaluated during ${spanMsText(window)}: ${budgetText(check.budget) || check.observed}`;
   return (
-    <svg class="strip" viewBox="0 0 400 12" preserveAspectRatio="none" role="img" aria-label={said}>
-      <rect class="strip-run" x="0" y="5" width="400" height="2" />
-      <rect
-        class="strip-window"
-        x={at(x(window.fromMs))}
-        y="3"
-        width={at(Math.max(2, x(window.toMs) - x(window.fromMs)))}
-        height="6"
-      />
-      {path !== '' && <path class="strip-bad" d={path} />}
-    </svg>
+    <div class="meter">
+      <span class="meter-name">Window</span>
+      <svg
+        class="strip"
+        viewBox="0 0 400 12"
+        preserveAspectRatio="none"
+        role="img"
+        aria-label={said}
+      >
+        <rect class="strip-run" x="0" y="5" width="400" height="2" />
+        <rect
+          class="strip-window"
+          x={at(x(window.fromMs))}
+          y="3"
+          width={at(Math.max(2, x(window.toMs) - x(window.fromMs)))}
+          height="6"
+        />
+        {path !== '' && <path class="strip-bad" d={path} />}
+      </svg>
+      <span class="meter-text dim">{spanMsText(window)}</span>
+    </div>
   );
 }
 
@@ -159,6 +236,7 @@ function Violations({ check }: { readonly check: ReportCheck }) {
   const more = violations.length + furtherOf(check).count - MOST_BUTTONS;
   return (
     <p class="when">
+      <span>{violations.length === 1 ? 'Violation at' : 'Violations at'}</span>
       {violations.slice(0, MOST_BUTTONS).map((violation) => (
         <button
           type="button"

@@ -18,6 +18,8 @@ import type {
   ReportPhase,
   ReportTables,
 } from '../../report.ts';
+import { CollapsedSection } from './collapsed-section.tsx';
+import { isPrinted } from './printed.ts';
 import { data } from './state.ts';
 import { glued } from './words.ts';
 
@@ -31,12 +33,16 @@ export function Convergence() {
   const { convergence } = data.report;
   if (convergence === undefined) return null;
   const { events } = convergence;
-  const shown = isWhole.value ? events : events.slice(0, FIRST_EVENTS);
+  const shown = isWhole.value || isPrinted.value ? events : events.slice(0, FIRST_EVENTS);
   return (
-    <section aria-labelledby="convergence" class="convergence">
-      <h2 id="convergence">Convergence</h2>
+    <CollapsedSection
+      id="convergence"
+      class="convergence"
+      title="Convergence"
+      summary={`rerouting times for ${countText(events.length, 'event')}`}
+    >
       <p class="lead">
-        Time until{' '}
+        Phases, each named after the event that ends it:{' '}
         {Object.entries(STAGE_WORDS).map(([stage, words]) => (
           <span key={stage} class="phase-key">
             <i class={`phase-${stage}`} /> {words}
@@ -56,7 +62,7 @@ export function Convergence() {
           {glued(note)}
         </p>
       ))}
-    </section>
+    </CollapsedSection>
   );
 }
 
@@ -68,7 +74,7 @@ function EventTable(event: ReportConvergenceEvent) {
   );
   return (
     <div class="scroll" tabIndex={0} role="group" aria-label={eventText(event)}>
-      <table>
+      <table class="stacked">
         <thead>
           <tr>
             <th scope="col">{glued(eventText(event))}</th>
@@ -99,7 +105,11 @@ interface RowProps {
 
 function FullCell({ of, event }: { of: ReportFlow | ReportTables; event: ReportConvergenceEvent }) {
   const isRemark = of.outcome === 'no-reroute' || of.outcome === 'too-early';
-  return <td class={isRemark ? 'remark' : 'value'}>{fullText(of, event)}</td>;
+  return (
+    <td class={isRemark ? 'remark' : 'value'} data-label="Full convergence">
+      {fullText(of, event)}
+    </td>
+  );
 }
 
 function FlowRow({ flow, event, scaleMs }: RowProps & { flow: ReportFlow }) {
@@ -107,14 +117,19 @@ function FlowRow({ flow, event, scaleMs }: RowProps & { flow: ReportFlow }) {
   return (
     <tr>
       <th scope="row">{name}</th>
-      <td class={loss !== null && loss.count > 0 ? 'lost' : 'dim'}>{glued(lossText(flow))}</td>
-      <td>{firstText(flow)}</td>
+      <td
+        class={loss !== null && loss.count > 0 ? 'lost' : 'dim'}
+        data-label="Loss of connectivity"
+      >
+        {glued(lossText(flow))}
+      </td>
+      <td data-label="First route">{firstText(flow)}</td>
       <FullCell of={flow} event={event} />
       <td>
         {fullMs !== null && <Phases phases={phases} endMs={fullMs} scaleMs={scaleMs} />}
         {ways !== null && ways.before !== ways.after && (
           <span class="fault-kind">
-            from <code>{ways.before}</code> to <code>{ways.after}</code>
+            Path changed from <code>{ways.before}</code> to <code>{ways.after}</code>
           </span>
         )}
       </td>
@@ -130,14 +145,14 @@ function TableRows({ tables, event, scaleMs }: RowProps & { tables: ReportTables
     <>
       <tr>
         <th scope="row">{name}</th>
-        <td>{glued(harmText(tables))}</td>
-        <td>{firstText(tables)}</td>
+        <td data-label="Loss of connectivity">{glued(harmText(tables))}</td>
+        <td data-label="First route">{firstText(tables)}</td>
         <FullCell of={tables} event={event} />
         <td class="dim">
           {countText(nodes.length, 'forwarding table')} changed{' '}
           {shown.length < nodes.length && (
             <button type="button" onClick={() => (isWhole.value = true)}>
-              Show all, the slowest first
+              Show all nodes, slowest first
             </button>
           )}
         </td>
@@ -148,8 +163,10 @@ function TableRows({ tables, event, scaleMs }: RowProps & { tables: ReportTables
             {each.node} <span class="dim">{countText(each.changes, 'change')}</span>
           </th>
           <td />
-          <td>{firstText(each)}</td>
-          <td>{tables.outcome === 'converged' ? msText(each.lastMs) : '-'}</td>
+          <td data-label="First route">{firstText(each)}</td>
+          <td data-label="Full convergence">
+            {tables.outcome === 'converged' ? msText(each.lastMs) : '-'}
+          </td>
           <td>
             <Phases phases={each.phases} endMs={each.lastMs} scaleMs={scaleMs} />
           </td>

@@ -19,7 +19,7 @@ export function copyAddress(): void {
   // a page that came by plain http has no clipboard
   const clipboard = navigator.clipboard as Clipboard | undefined;
   const refused = (): void => {
-    say('No clipboard here: the address bar has the link');
+    say('Cannot use the clipboard. Copy the link from the address bar.');
   };
   if (clipboard === undefined) refused();
   else

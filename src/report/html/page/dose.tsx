@@ -1,42 +1,52 @@
 import { doseText } from '../../../check/dose-text.ts';
+import { countText } from '../../../check/words.ts';
 import { countedDoses, framesOf, gotText } from '../../counted-doses.ts';
 import { spanMsText } from '../../figures.ts';
 import type { ReportDose, ReportFault } from '../../report.ts';
 import { JUDGED } from '../../judged.ts';
+import { CollapsedSection } from './collapsed-section.tsx';
 import { data, lookAt } from './state.ts';
+import { DOSE_RESULTS } from './words.ts';
 
 /** What each fault was asked to do, and what it did, by direction, counted where it acts. */
 export function Dose() {
   const { report } = data;
   if (report.faults.length === 0) return null;
+  const result = data.isGoingOn === true ? ' so far' : `: ${DOSE_RESULTS[report.dose.outcome]}`;
   return (
-    <section aria-labelledby="dose">
-      <h2 id="dose">Dose</h2>
-      <p class="lead">What every fault was asked to do, and what it did, counted on the wire.</p>
-      <div class="scroll" tabIndex={0} role="group" aria-label="Doses">
-        <table>
+    <CollapsedSection
+      id="dose"
+      class="dose"
+      title="Fault verification"
+      summary={`${countText(report.faults.length, 'fault')}${result}`}
+    >
+      <p class="lead">
+        chaos measures the effect of each fault and compares it with the configured value.
+      </p>
+      <div class="scroll" tabIndex={0} role="group" aria-label="Configured and measured faults">
+        <table class="stacked">
           <thead>
             <tr>
               <th scope="col">Fault</th>
               <th scope="col">When</th>
               <th scope="col">Direction</th>
-              <th scope="col">What</th>
+              <th scope="col">Effect</th>
               <th scope="col" class="num">
-                Asked
+                Configured
               </th>
               <th scope="col" class="num">
                 Measured
               </th>
               <th scope="col" class="num">
-                Frames
+                Packets
               </th>
-              <th scope="col">Judged</th>
+              <th scope="col">Result</th>
             </tr>
           </thead>
           <tbody>{report.faults.flatMap((fault) => rows(fault))}</tbody>
         </table>
       </div>
-    </section>
+    </CollapsedSection>
   );
 }
 
@@ -53,7 +63,7 @@ function rows(fault: ReportFault) {
               {fault.asked.startsWith(fault.kind) ? fault.asked : `${fault.kind}: ${fault.asked}`}
             </span>
           </th>
-          <td rowSpan={doses.length}>
+          <td rowSpan={doses.length} data-label="When">
             <When fault={fault} />
           </td>
         </>
@@ -74,12 +84,22 @@ function rows(fault: ReportFault) {
 function DoseCells({ dose }: { readonly dose: ReportDose }) {
   return (
     <>
-      <td class="way">{dose.way}</td>
-      <td>{dose.quantity}</td>
-      <td class="num">{doseText(dose.quantity, dose.asked)}</td>
-      <td class="num">{gotText(dose)}</td>
-      <td class="num">{framesOf(dose)}</td>
-      <td class={`judged ${dose.judged}`}>{JUDGED[dose.judged]}</td>
+      <td class="way" data-label="Direction">
+        {dose.way}
+      </td>
+      <td data-label="Effect">{dose.quantity}</td>
+      <td class="num" data-label="Configured">
+        {doseText(dose.quantity, dose.asked)}
+      </td>
+      <td class="num" data-label="Measured">
+        {gotText(dose)}
+      </td>
+      <td class="num" data-label="Packets">
+        {framesOf(dose)}
+      </td>
+      <td class={`judged ${dose.judged}`} data-label="Result">
+        {JUDGED[dose.judged]}
+      </td>
     </>
   );
 }

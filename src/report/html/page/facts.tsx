@@ -1,33 +1,60 @@
 import { useState } from 'preact/hooks';
+import { countText } from '../../../check/words.ts';
 import { commandText, msText } from '../../figures.ts';
+import { isDaemonPackage } from '../daemon-packages.ts';
 import { data } from './state.ts';
+
+type Row = readonly [name: string, value: string];
+
+const BUILD_PARTS: Readonly<Record<string, string>> = {
+  chaos: 'chaos version',
+  kernel: 'Kernel build',
+  root: 'Root filesystem digest',
+  engine: 'Engine build',
+};
 
 /** How to run it again, and what it was made of. */
 export function Facts() {
   const { report } = data;
   const { run } = report;
-  const rows: readonly (readonly [string, string])[] = [
+  const { kernel, node, ...packages } = run.versions;
+  const daemons = Object.entries(packages).filter(([name]) => isDaemonPackage(name));
+  const tools = Object.entries(packages).filter(([name]) => !isDaemonPackage(name));
+  const linux = kernel === undefined ? '' : `, Linux ${kernel}`;
+  const rows: readonly Row[] = [
     ['Scenario', run.file],
     [
       'Lab',
-      `${run.lab.file} (${String(run.lab.nodes)} nodes, ${String(run.lab.links)} ${run.lab.links === 1 ? 'link' : 'links'})`,
+      `${run.lab.file} (${countText(run.lab.nodes, 'node')}, ${countText(run.lab.links, 'link')})`,
     ],
+    ['Seed', String(run.seed)],
     ['Started', run.startedAt],
     ['Lab time', msText(run.durationMs)],
-    ['Wall time', run.wallMs === null ? 'not recorded' : msText(run.wallMs)],
-    ['Kernel and clock', `${run.kernel}, ${run.clock}${run.why === '' ? '' : `: ${run.why}`}`],
+    ['Wall-clock time', run.wallMs === null ? 'not recorded' : msText(run.wallMs)],
+    ['Kernel', `${run.kernel}${linux}`],
+    [
+      'Clock',
+      `${run.clock === 'warp' ? 'warp clock' : 'real time'}${run.why === '' ? '' : ` (${run.why})`}`,
+    ],
     ['Driver', run.driver],
-    ['Seed', String(run.seed)],
-    ['Digest of the events', report.digest],
-    ...Object.entries(run.build).map(([name, value]) => [`Build: ${name}`, value] as const),
-    ...Object.entries(run.versions).map(([name, value]) => [`Version: ${name}`, value] as const),
     ...(run.git === null
       ? []
-      : [['Git', `${run.git.head}${run.git.dirty ? ', changed' : ''}`] as const]),
+      : [
+          [
+            'Git commit',
+            `${run.git.head}${run.git.dirty ? ', with uncommitted changes' : ''}`,
+          ] as const,
+        ]),
+  ];
+  const build: readonly Row[] = [
+    ['Run checksum', report.digest],
+    ...Object.entries(run.build).map(([name, value]): Row => [BUILD_PARTS[name] ?? name, value]),
+    ...(node === undefined ? [] : [['Node.js version', node] as const]),
   ];
   return (
-    <section aria-labelledby="facts">
-      <h2 id="facts">Run it again</h2>
+    <section aria-labelledby="facts" class="run-details">
+      <h2 id="facts">Run details</h2>
+      <p class="lead">To reproduce this run:</p>
       <Command />
       {report.notes.length > 0 && (
         <ul class="notes">
@@ -36,15 +63,37 @@ export function Facts() {
           ))}
         </ul>
       )}
-      <dl class="facts">
-        {rows.map(([name, value]) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
+      {daemons.length > 0 && (
+        <>
+          <h3>Daemon versions</h3>
+          <Rows class="facts daemons" rows={daemons} />
+        </>
+      )}
+      <Rows class="facts" rows={rows} />
+      <details class="print-open">
+        <summary>Checksum and build</summary>
+        <Rows class="facts" rows={build} />
+      </details>
+      {tools.length > 0 && (
+        <details class="print-open">
+          <summary>Tools and other packages ({tools.length})</summary>
+          <p class="tool-versions">{tools.map((tool) => tool.join(' ')).join(', ')}</p>
+        </details>
+      )}
     </section>
+  );
+}
+
+function Rows(props: { readonly class: string; readonly rows: readonly Row[] }) {
+  return (
+    <dl class={props.class}>
+      {props.rows.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 

@@ -32,17 +32,18 @@ export function Shades({ width }: WidthProps) {
   );
 }
 
-/** One path for many spans; none thinner than a pixel, none outside the drawing. */
+/** One path for many spans; none thinner than `minWidth` px, none outside the drawing. */
 export function rects(
   spans: readonly ReportSpan[],
   x: (ms: number) => number,
   top: number,
   height: number,
+  minWidth = 1,
 ): string {
   let path = '';
   for (const { fromMs, toMs } of spans) {
     const left = Math.max(-4, x(fromMs));
-    const right = Math.min(1e5, Math.max(left + 1, x(toMs)));
+    const right = Math.min(1e5, Math.max(left + minWidth, x(toMs)));
     if (right < 0 || left >= right) continue;
     const wide = (right - left).toFixed(2);
     path += `M${left.toFixed(2)} ${String(top)}h${wide}v${String(height)}h-${wide}z`;
@@ -83,8 +84,8 @@ export function Steps({ width }: WidthProps) {
   const said = data.steps.map((step) => `${step.id}: ${step.describe}, ${spanMsText(step.span)}`);
   return (
     <div class="tl-row steps">
-      <div class="tl-label">Faults</div>
-      <svg width={width} height={height} role="img" aria-label={said.join('; ') || 'no faults'}>
+      <div class="tl-label">Steps</div>
+      <svg width={width} height={height} role="img" aria-label={said.join('; ') || 'no steps'}>
         {rows.flatMap((row, i) =>
           row.map((step) => (
             <Step key={step.id} step={step} x={x} top={i * STEP_PX + 2} width={width} />
@@ -168,7 +169,7 @@ export function Cursor({
       <input
         class="tl-slider"
         type="range"
-        aria-label="Moment to look at"
+        aria-label="Cursor time"
         aria-valuetext={at === null ? 'none' : momentLabel(at, span)}
         min={span.fromMs}
         max={span.toMs}

@@ -5,8 +5,8 @@ export function HelpButton() {
   return (
     <button
       type="button"
-      aria-label="Keys"
-      title="Keys (?)"
+      aria-label="Keyboard shortcuts"
+      title="Keyboard shortcuts (?)"
       aria-haspopup="dialog"
       onClick={() => {
         isHelpOpen.value = true;
@@ -33,7 +33,7 @@ export function Help() {
         isHelpOpen.value = false;
       }}
     >
-      <h2 id="keys">Keys</h2>
+      <h2 id="keys">Keyboard shortcuts</h2>
       <dl>
         {PAGE_KEYS.map(({ shown, about }) => (
           <div key={about}>
@@ -49,7 +49,7 @@ export function Help() {
           <dt>
             <kbd>Tab</kbd>
           </dt>
-          <dd>to the name of a signal: there ← and → go from change to change</dd>
+          <dd>Focus a signal name. Then ← and → go to its previous or next change.</dd>
         </div>
       </dl>
       <button type="button" onClick={() => dialog.current?.close()}>

@@ -2,9 +2,10 @@ import type { ComponentChildren } from 'preact';
 import { countText } from '../../../check/words.ts';
 import { kernelText, paceText } from '../../figures.ts';
 import { sentencesOf } from '../../ledger-words.ts';
+import { DASHBOARD_META, dashboardHref } from '../dashboard-link.ts';
 import { verdictWord } from '../verdict-word.ts';
 import { data } from './state.ts';
-import { glued } from './words.ts';
+import { DOSE_RESULTS, glued } from './words.ts';
 
 /** The verdict in a sentence, and the four axes that it is made of. */
 export function Hero() {
@@ -13,9 +14,7 @@ export function Hero() {
   return (
     <header class={`hero ${verdict.outcome}`}>
       <div class="hero-in">
-        <p class="brand">
-          <span class="mark" aria-hidden="true" /> chaos <span class="sep">/</span> {run.id}
-        </p>
+        <Brand />
         <div class="title">
           <h1>{run.scenario}</h1>
           <span class={`pill ${verdict.outcome}`}>{verdictWord(data)}</span>
@@ -39,6 +38,27 @@ export function Hero() {
   );
 }
 
+/** A breadcrumb if the run has a dashboard, and plain text otherwise. */
+function Brand() {
+  const recorded = document
+    .querySelector(`meta[name="${DASHBOARD_META}"]`)
+    ?.getAttribute('content');
+  const href = dashboardHref(recorded ?? '', location);
+  return (
+    <p class="brand">
+      <span class="mark" aria-hidden="true" />{' '}
+      {href === undefined ? (
+        'chaos run '
+      ) : (
+        <>
+          <a href={href}>Dashboard</a> <span class="sep">/</span>{' '}
+        </>
+      )}
+      {data.report.run.id}
+    </p>
+  );
+}
+
 function Axes() {
   const { verdict, dose, host, clean } = data.report;
   return (
@@ -46,13 +66,13 @@ function Axes() {
       <Axis name="Checks" outcome={verdict.checks}>
         {checksText()}
       </Axis>
-      <Axis name="Dose" outcome={dose.outcome}>
-        {DOSE[dose.outcome]}
+      <Axis name="Fault verification" outcome={dose.outcome}>
+        {DOSE_RESULTS[dose.outcome]}
       </Axis>
       <Axis name="Host" outcome={host.outcome}>
         {HOST[host.outcome]}
       </Axis>
-      <Axis name="Afterwards" outcome={clean.outcome}>
+      <Axis name="Cleanup" outcome={clean.outcome}>
         {CLEAN[clean.outcome]}
       </Axis>
     </dl>
@@ -67,7 +87,7 @@ function Said() {
     (one) => answer?.includes(withoutEnd(one)) !== true,
   );
   const [first, ...more] = [
-    ...(answer === undefined ? [] : [sentence(answer)]),
+    ...(answer === undefined ? [] : [`${withoutEnd(answer)}.`]),
     ...(users.length === 0 ? [] : [users.join(' ')]),
     sentence(judgement),
   ];
@@ -83,18 +103,8 @@ function Said() {
   );
 }
 
-const DOSE = {
-  delivered: 'delivered as asked',
-  'not-delivered': 'not as asked',
-  'not-asked': 'nothing was injected',
-  unknown: 'not measured',
-} as const;
-const HOST = { valid: 'fast enough', spoiled: 'spoiled the run', unknown: 'not watched' } as const;
-const CLEAN = {
-  clean: 'left as found',
-  'not-clean': 'something was left behind',
-  unknown: 'not compared',
-} as const;
+const HOST = { valid: 'fast enough', spoiled: 'too slow', unknown: 'not monitored' } as const;
+const CLEAN = { clean: 'OK', 'not-clean': 'failed', unknown: 'not verified' } as const;
 
 const TONES: Readonly<Record<string, 'good' | 'bad' | 'unsure' | 'quiet'>> = {
   pass: 'good',
@@ -125,11 +135,17 @@ function Axis({ name, outcome, children }: AxisProps) {
 
 function checksText(): string {
   const { checks } = data.report;
-  if (checks.length === 0) return 'nothing expected';
-  const held = checks.filter(({ outcome }) => outcome === 'pass').length;
-  const known = checks.filter(({ outcome }) => outcome === 'known').length;
-  const text = `${String(held)} of ${countText(checks.length, 'check')} held`;
-  return known === 0 ? text : `${text}, ${String(known)} known`;
+  if (checks.length === 0) return 'none defined';
+  const count = (outcome: string): number =>
+    checks.filter((check) => check.outcome === outcome).length;
+  return [
+    `${String(count('fail'))} failed`,
+    `${String(count('inconclusive'))} inconclusive`,
+    countText(count('known'), 'expected failure'),
+    `${String(count('pass'))} passed`,
+  ]
+    .filter((text) => !text.startsWith('0 '))
+    .join(', ');
 }
 
 function Problems() {
@@ -145,8 +161,14 @@ function Problems() {
   );
 }
 
+/** Capitalizes the text and adds a period. A name from the lab or the scenario keeps its case. */
 function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${withoutEnd(text.slice(1))}.`;
+  const [word = ''] = text.split(/[ :,]/u, 1);
+  const isName =
+    !/^[a-z]+$/u.test(word) ||
+    data.network.nodes.some(({ name }) => name === word) ||
+    data.steps.some(({ id }) => id === word);
+  return `${isName ? text.charAt(0) : text.charAt(0).toUpperCase()}${withoutEnd(text.slice(1))}.`;
 }
 
 function withoutEnd(sentence: string): string {

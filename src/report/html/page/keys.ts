@@ -24,7 +24,7 @@ export const PAGE_KEYS: readonly PageKey[] = [
   {
     keys: ['ArrowLeft', 'ArrowRight'],
     shown: '← →',
-    about: 'move the cursor, with Shift by larger steps',
+    about: 'Move the cursor. Hold Shift for larger steps.',
     press: ({ key, shiftKey }) => {
       const { fromMs, toMs } = domain.value;
       const byMs = (toMs - fromMs) * (shiftKey ? LARGE_STEP : STEP);
@@ -32,11 +32,11 @@ export const PAGE_KEYS: readonly PageKey[] = [
       moveTo(key === 'ArrowRight' ? ms + byMs : ms - byMs);
     },
   },
-  { keys: [' '], shown: 'Space', about: 'play the run, and stop', press: togglePlay },
+  { keys: [' '], shown: 'Space', about: 'Play or pause', press: togglePlay },
   {
     keys: ['.', ','],
     shown: ', .',
-    about: 'previous and next change of the network',
+    about: 'Go to the previous or next topology change',
     press: ({ key }) => {
       stepTo(key === '.' ? 1 : -1);
     },
@@ -44,7 +44,7 @@ export const PAGE_KEYS: readonly PageKey[] = [
   {
     keys: ['n', 'p'],
     shown: 'n p',
-    about: 'next and previous violation',
+    about: 'Go to the next or previous violation',
     press: ({ key }) => {
       showViolation(key === 'n' ? 1 : -1);
     },
@@ -52,26 +52,26 @@ export const PAGE_KEYS: readonly PageKey[] = [
   {
     keys: ['+', '=', '-'],
     shown: '+ −',
-    about: 'zoom in and out, around the cursor',
+    about: 'Zoom in or out around the cursor',
     press: ({ key }) => {
       zoom(key === '-' ? 2 : 0.5);
     },
   },
-  { keys: ['0'], shown: '0', about: 'the whole run', press: showAll },
+  { keys: ['0'], shown: '0', about: 'Show the whole run', press: showAll },
   {
     keys: ['e'],
     shown: 'e',
-    about: 'the events around the cursor',
+    about: 'Show the events around the cursor',
     press: () => {
       if (cursorMs.value === null) moveTo(domain.value.fromMs);
       isEvidenceOpen.value = true;
     },
   },
-  { keys: ['c'], shown: 'c', about: 'copy a link to this moment', press: copyAddress },
+  { keys: ['c'], shown: 'c', about: 'Copy a link to the current view', press: copyAddress },
   {
     keys: ['Escape'],
     shown: 'Esc',
-    about: 'close the events, then put the cursor away',
+    about: 'Close the event panel. Press again to remove the cursor.',
     press: () => {
       if (!isEvidenceOpen.value) cursorMs.value = null;
       isEvidenceOpen.value = false;
@@ -80,7 +80,7 @@ export const PAGE_KEYS: readonly PageKey[] = [
   {
     keys: ['?'],
     shown: '?',
-    about: 'these keys',
+    about: 'Show this list',
     press: () => {
       isHelpOpen.value = true;
     },

@@ -7,6 +7,8 @@ export type LaneValue = PageLane['steps'][number];
 /** A stretch in which a signal has one value. */
 export interface Episode extends ReportSpan {
   readonly value: LaneValue;
+  /** Set on an episode of many values if one of them is bad. */
+  readonly includesBad?: boolean;
 }
 
 /** the value of a bucket in which there were several (lanes.ts) */
@@ -43,10 +45,26 @@ export function drawnEpisodes(
     const wasThin = isThin;
     isThin = episode.toMs - episode.fromMs < columnMs;
     if (last !== undefined && wasThin && isThin) {
-      drawn[drawn.length - 1] = { fromMs: last.fromMs, toMs: episode.toMs, value: MANY };
+      const includesBad = isBad(lane, last) || isBad(lane, episode);
+      drawn[drawn.length - 1] = {
+        fromMs: last.fromMs,
+        toMs: episode.toMs,
+        value: MANY,
+        includesBad,
+      };
     } else drawn.push(episode);
   }
   return drawn;
+}
+
+/** Whether the episode is an outage, or contains one. */
+export function isBad(
+  { type, badValues = [] }: PageLane,
+  { value, includesBad }: Episode,
+): boolean {
+  if (value !== MANY) return badValues.includes(value);
+  // The report does not store the values in a bucket, but a boolean signal has only two.
+  return includesBad ?? (type === 'boolean' && badValues.length > 0);
 }
 
 /** The whole of the episode that a moment lies in. */
@@ -65,9 +83,9 @@ export function valuesOf(lane: PageLane): readonly LaneValue[] {
   return known;
 }
 
-/** 'true', '2', 'not known', 'many' */
+/** 'true', '2', 'unknown', 'changing' */
 export function valueText(value: LaneValue): string {
-  return value === null ? 'not known' : value === MANY ? 'many' : String(value);
+  return value === null ? 'unknown' : value === MANY ? 'changing' : String(value);
 }
 
 function endOf(steps: PageLane['steps'], at: number): number {

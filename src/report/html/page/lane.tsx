@@ -1,12 +1,13 @@
 import { useRef } from 'preact/hooks';
 import type { PageLane } from '../page-data.ts';
 import { rects } from './frame.tsx';
-import { drawnEpisodes, episodeAt, MANY, valuesOf, valueText } from './lane-value.ts';
+import { drawnEpisodes, episodeAt, isBad, MANY, valuesOf, valueText } from './lane-value.ts';
 import type { Episode, LaneValue } from './lane-value.ts';
 import { useNear } from './near.ts';
 import { scaleOf, type Scale } from './scale.ts';
 import { cursorMs, data, domain, pick, readMs } from './state.ts';
 import { episodeSubject } from './things.ts';
+import { tickLabel, YAxis } from './y-axis.tsx';
 
 interface LaneProps {
   readonly lane: PageLane;
@@ -23,6 +24,8 @@ const COUNT_PX = 40;
 /** a state or count is written into its piece when there is room for it */
 const CHARACTER_PX = 6.3;
 const MOST_WORDS = 80;
+/** Even the shortest outage is drawn this wide. */
+const MIN_OUTAGE_PX = 2;
 
 /** One signal over time. */
 export function Lane({ lane, width, first }: LaneProps) {
@@ -31,10 +34,11 @@ export function Lane({ lane, width, first }: LaneProps) {
   const isNear = useNear(picture, data.lanes.length <= FEW_LANES);
   return (
     <div class={`tl-row lane ${first ? 'owner' : ''}`} data-thing={`lane ${lane.name}`}>
-      <div class="tl-label" title={lane.about}>
+      <div class="tl-label" title={`${lane.name}: ${lane.about}`}>
         <LaneName lane={lane} />
         <ValueAtCursor lane={lane} />
       </div>
+      {lane.type === 'count' && isNear && <CountAxis lane={lane} />}
       <svg
         ref={picture}
         class={`lane-${lane.type}`}
@@ -62,9 +66,11 @@ function Picture({ lane, width, height }: PictureProps) {
   return (
     <>
       <path class="unknown" d={rects(of(pieces, null), x, height / 2 - 4, 8)} />
-      {lane.type === 'boolean' && <BooleanPieces pieces={pieces} x={x} />}
+      {lane.type === 'boolean' && <BooleanPieces lane={lane} pieces={pieces} x={x} />}
       {lane.type === 'count' && <CountPieces lane={lane} pieces={pieces} x={x} />}
-      {lane.type === 'state' && <StatePieces lane={lane} pieces={pieces} x={x} width={width} />}
+      {lane.type === 'state' && <StatePieces lane={lane} pieces={pieces} x={x} />}
+      <Outages lane={lane} pieces={pieces} x={x} height={height} />
+      <Values lane={lane} pieces={pieces} x={x} />
       <Violations lane={lane} x={x} height={height} />
     </>
   );
@@ -109,24 +115,80 @@ function ValueAtCursor({ lane }: { readonly lane: PageLane }) {
 }
 
 interface PiecesProps {
+  readonly lane: PageLane;
   readonly pieces: readonly Episode[];
   readonly x: Scale;
 }
 
-function BooleanPieces({ pieces, x }: PiecesProps) {
+function BooleanPieces({ lane, pieces, x }: PiecesProps) {
+  const [bad] = lane.badValues ?? [];
+  if (bad !== undefined) {
+    return <path class="healthy" d={rects(of(pieces, bad === false), x, 9, 4)} />;
+  }
   return (
     <>
-      <path class="off" d={rects(of(pieces, false), x, 12, 1.5)} />
-      <path class="on" d={rects(of(pieces, true), x, 8, 9)} />
-      <path class="many" d={rects(of(pieces, MANY), x, 8, 9)} />
+      <path class="off" d={rects(of(pieces, false), x, 10, 1.5)} />
+      <path class="on" d={rects(of(pieces, true), x, 4, 14)} />
     </>
   );
 }
 
-/** A step function with its height as the count; words where there is room. */
-function CountPieces({ lane, pieces, x }: PiecesProps & { readonly lane: PageLane }) {
-  const most = Math.max(1, ...valuesOf(lane).filter((value) => typeof value === 'number'));
-  const y = (value: number): number => COUNT_PX - 8 - (value / most) * (COUNT_PX - 16);
+/** Drawn over the other values, so that a short outage is never hidden. */
+function Outages({ lane, pieces, x, height }: PiecesProps & { readonly height: number }) {
+  const bars = (wanted: (piece: Episode) => boolean, minWidth?: number): string =>
+    rects(pieces.filter(wanted), x, 3, height - 8, minWidth);
+  return (
+    <>
+      <path class="many" d={bars((piece) => piece.value === MANY && !isBad(lane, piece))} />
+      <path
+        class="outage-many"
+        d={bars((piece) => piece.value === MANY && isBad(lane, piece), MIN_OUTAGE_PX)}
+      />
+      <path
+        class="outage"
+        d={bars((piece) => piece.value !== MANY && isBad(lane, piece), MIN_OUTAGE_PX)}
+      />
+    </>
+  );
+}
+
+/** Writes the value into each episode that has room for it. A boolean value that is drawn as a thin line has no label. */
+function Values({ lane, pieces, x }: PiecesProps) {
+  const labeled = lane.badValues?.[0] ?? true;
+  const shown = lane.type === 'boolean' ? of(pieces, labeled) : pieces;
+  const y = { boolean: 15, state: 16, count: 19 }[lane.type];
+  return (
+    <>
+      {worded(shown, x).map(({ piece, left }) => (
+        <text key={piece.fromMs} class={isBad(lane, piece) ? 'on-outage' : ''} x={left + 5} y={y}>
+          {String(piece.value)}
+        </text>
+      ))}
+    </>
+  );
+}
+
+function highestCount(lane: PageLane): number {
+  return Math.max(1, ...valuesOf(lane).filter((value) => typeof value === 'number'));
+}
+
+function countY(value: number, highest: number): number {
+  return COUNT_PX - 8 - (value / highest) * (COUNT_PX - 16);
+}
+
+function CountAxis({ lane }: { readonly lane: PageLane }) {
+  const highest = highestCount(lane);
+  const ticks = [0, highest].map((value) => ({
+    y: countY(value, highest),
+    label: tickLabel(value),
+  }));
+  return <YAxis height={COUNT_PX} ticks={ticks} />;
+}
+
+/** A step function with its height as the count. */
+function CountPieces({ lane, pieces, x }: PiecesProps) {
+  const most = highestCount(lane);
+  const y = (value: number): number => countY(value, most);
   let line = '';
   let area = '';
   for (const { value, fromMs, toMs } of pieces) {
@@ -143,26 +205,11 @@ function CountPieces({ lane, pieces, x }: PiecesProps & { readonly lane: PageLan
     <>
       <path class="count-area" d={area} />
       <path class="count-line" d={line.endsWith('M') ? line.slice(0, -1) : line} />
-      <path class="many" d={rects(of(pieces, MANY), x, 8, COUNT_PX - 16)} />
-      {worded(pieces, x).map(({ piece, left }) => (
-        <text
-          key={piece.fromMs}
-          x={left + 4}
-          y={typeof piece.value === 'number' && y(piece.value) < 16 ? 19 : 17}
-        >
-          {String(piece.value)}
-        </text>
-      ))}
     </>
   );
 }
 
-function StatePieces({
-  lane,
-  pieces,
-  x,
-  width,
-}: PiecesProps & { readonly lane: PageLane; readonly width: number }) {
+function StatePieces({ lane, pieces, x }: PiecesProps) {
   const states = valuesOf(lane).filter((value) => value !== null && value !== MANY);
   return (
     <>
@@ -170,17 +217,9 @@ function StatePieces({
         <path
           key={String(state)}
           class={`state ${lane.toned === true ? `told-${String(state)}` : `state-${String(i % 6)}`}`}
-          d={rects(of(pieces, state), x, 4, STATE_PX - 8)}
+          d={rects(of(pieces, state), x, 3, STATE_PX - 8)}
         />
       ))}
-      <path class="many" d={rects(of(pieces, MANY), x, 4, STATE_PX - 8)} />
-      {worded(pieces, x).map(({ piece, left }) =>
-        left < width ? (
-          <text key={piece.fromMs} x={left + 6} y="17">
-            {String(piece.value)}
-          </text>
-        ) : null,
-      )}
     </>
   );
 }

@@ -1,6 +1,7 @@
 import { countedText } from '../../ledger-words.ts';
 import { msText } from '../../figures.ts';
 import type { ReportLedger, ReportStoreClient } from '../../report.ts';
+import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
 import { glued } from './words.ts';
 
@@ -15,23 +16,26 @@ export function Ledgers() {
   );
 }
 
-function Ledger({ name, clients, members, registers }: ReportLedger) {
-  const id = `ledger-${name}`;
+function Ledger({ name, clients, members, registers, records }: ReportLedger) {
+  const summary = `${countedText(records.acked)} acknowledged, ${countedText(records.lost)} lost`;
   return (
-    <section aria-labelledby={id}>
-      <h2 id={id}>What the clients of {name} were told</h2>
-      <div class="scroll" tabIndex={0} role="group" aria-label={`Clients of ${name}`}>
-        <table>
+    <CollapsedSection id={`ledger-${name}`} title={`Writes: ${name}`} summary={summary}>
+      <div class="scroll" tabIndex={0} role="group" aria-label={`Writes of each ${name} client`}>
+        <table class="stacked">
           <thead>
             <tr>
               <th scope="col">Client</th>
-              {['Acknowledged', 'of these lost', 'Refused', 'Unknown', 'Longest outage'].map(
-                (title) => (
-                  <th scope="col" class="num" key={title}>
-                    {title}
-                  </th>
-                ),
-              )}
+              {[
+                'Acknowledged',
+                'Acknowledged but lost',
+                'Rejected',
+                'Unknown',
+                'Longest outage',
+              ].map((title) => (
+                <th scope="col" class="num" key={title}>
+                  {title}
+                </th>
+              ))}
             </tr>
           </thead>
           <tbody>
@@ -45,13 +49,15 @@ function Ledger({ name, clients, members, registers }: ReportLedger) {
         {members.map(({ name: member, missing, problem }) => (
           <li key={member}>
             {missing === null
-              ? `${member} could not be read in the end: ${problem}.`
-              : `${member} lacks ${missing === 0 ? 'none' : countedText(missing)} of the acknowledged records.`}
+              ? `${member} could not be read at the end of the run: ${problem}.`
+              : missing === 0
+                ? `${member} has all acknowledged records.`
+                : `${member} is missing ${countedText(missing)} of the acknowledged records.`}
           </li>
         ))}
         {registers !== null && registers.proof.map((line) => <li key={line}>{line}</li>)}
       </ul>
-    </section>
+    </CollapsedSection>
   );
 }
 
@@ -59,13 +65,21 @@ function Client({ name, acked, lost, failed, unknown, outage }: ReportStoreClien
   return (
     <tr>
       <th scope="row">{name}</th>
-      <td class="num">{countedText(acked)}</td>
-      <td class={lost > 0 ? 'num lost' : 'num'}>{countedText(lost)}</td>
-      <td class="num">{countedText(failed)}</td>
-      <td class="num">{countedText(unknown)}</td>
-      <td class="num">
+      <td class="num" data-label="Acknowledged">
+        {countedText(acked)}
+      </td>
+      <td class={lost > 0 ? 'num lost' : 'num'} data-label="Acknowledged but lost">
+        {countedText(lost)}
+      </td>
+      <td class="num" data-label="Rejected">
+        {countedText(failed)}
+      </td>
+      <td class="num" data-label="Unknown">
+        {countedText(unknown)}
+      </td>
+      <td class="num" data-label="Longest outage">
         {glued(msText(outage.toMs - outage.fromMs))}
-        {outage.open && ', still open'}
+        {outage.open && ', not recovered'}
       </td>
     </tr>
   );

@@ -8,6 +8,19 @@ export interface LineFilter {
   readonly words: string;
 }
 
+/**
+ * Whether a kind of event is shown before the reader changes the filter. The list opens on steps and state changes.
+ * Daemon logs appear once the reader narrows the list, and control packets once a time is selected.
+ */
+export function isShownByDefault(
+  kind: PageLine['kind'],
+  { hasCursor, isFiltered }: { readonly hasCursor: boolean; readonly isFiltered: boolean },
+): boolean {
+  if (kind === 'frame') return hasCursor;
+  if (kind === 'daemon') return hasCursor || isFiltered;
+  return kind !== 'probe' && kind !== 'detail';
+}
+
 /** The lines that somebody wants to see. What was done to the lab stays whichever node is looked at. */
 export function wantedLines(
   lines: readonly PageLine[],

@@ -1,7 +1,8 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { countText } from '../../../check/words.ts';
 import { msText } from '../../figures.ts';
 import type { PageLine } from '../page-data.ts';
-import { lineAt, wantedLines } from './log-lines.ts';
+import { isShownByDefault, lineAt, wantedLines } from './log-lines.ts';
 import { momentLabel } from './scale.ts';
 import { cursorMs, data, domain, hoverMs, isEvidenceOpen, pick, subject } from './state.ts';
 import { glued } from './words.ts';
@@ -10,22 +11,34 @@ import { glued } from './words.ts';
 const MOST_ROWS = 80;
 
 const KINDS: readonly (readonly [PageLine['kind'], string])[] = [
-  ['fault', 'faults'],
+  ['fault', 'steps'],
   ['signal', 'signals'],
-  ['frame', 'control frames'],
-  ['daemon', 'daemons'],
   ['run', 'run'],
+  ['daemon', 'daemon logs'],
+  ['frame', 'control packets'],
+  ['probe', 'probe details'],
+  ['detail', 'fault details'],
 ];
+
+const KIND_LABELS: Readonly<Record<PageLine['kind'], string>> = {
+  fault: 'step',
+  signal: 'signal',
+  run: 'run',
+  daemon: 'daemon',
+  frame: 'packet',
+  probe: 'probe',
+  detail: 'fault',
+};
 
 /** What happened around the moment that is looked at; where none is, in the part of the run that the timeline shows. */
 export function Log() {
   const at = cursorMs.value;
   const [words, setWords] = useState('');
   const [node, setNode] = useState('');
-  const [hidden, setHidden] = useState<ReadonlySet<string>>();
-  // frames are most of what happens: without a moment they would be all that is seen
-  const isHidden = (kind: string): boolean =>
-    hidden === undefined ? kind === 'frame' && at === null : hidden.has(kind);
+  const [chosen, setChosen] = useState<Partial<Record<PageLine['kind'], boolean>>>({});
+  const view = { hasCursor: at !== null, isFiltered: words !== '' || node !== '' };
+  const isHidden = (kind: PageLine['kind']): boolean =>
+    !(chosen[kind] ?? isShownByDefault(kind, view));
   const { log } = data;
   const kinds = KINDS.filter(([kind]) => log.some((line) => line.kind === kind));
   const shownKinds = kinds.map(([kind]) => kind).filter((kind) => !isHidden(kind));
@@ -37,12 +50,12 @@ export function Log() {
   return (
     <section aria-labelledby="log" class={isOpen ? 'events open' : 'events'}>
       <div class="events-head">
-        <h2 id="log">What happened{at !== null && <span> around {timeText(at)}</span>}</h2>
+        <h2 id="log">Events{at !== null && <span> around {timeText(at)}</span>}</h2>
         {isOpen && (
           <button
             type="button"
             class="close"
-            aria-label="Close the events"
+            aria-label="Close the event panel"
             title="Close (Esc)"
             onClick={() => {
               isEvidenceOpen.value = false;
@@ -59,11 +72,7 @@ export function Log() {
               type="checkbox"
               checked={!isHidden(kind)}
               onChange={({ currentTarget }) => {
-                const others = kinds.map(([one]) => one).filter((one) => isHidden(one));
-                const next = new Set<string>(others);
-                if (currentTarget.checked) next.delete(kind);
-                else next.add(kind);
-                setHidden(next);
+                setChosen({ ...chosen, [kind]: currentTarget.checked });
               }}
             />{' '}
             {name}
@@ -71,7 +80,7 @@ export function Log() {
         ))}
         <Nodes node={node} choose={setNode} />
         <label>
-          Find{' '}
+          Search{' '}
           <input
             type="search"
             value={words}
@@ -84,7 +93,8 @@ export function Log() {
       {at === null ? <Part lines={found} /> : <Around lines={found} at={at} />}
       {data.logLeftOut > 0 && (
         <p class="note">
-          {data.logLeftOut} lines far from faults and violations are only in events.ndjson.
+          This report omits {countText(data.logLeftOut, 'event')} far from any fault or violation.
+          The run directory has the complete logs.
         </p>
       )}
     </section>
@@ -122,9 +132,9 @@ function Part({ lines }: { readonly lines: readonly PageLine[] }) {
     <>
       <Lines before={shown} after={[]} />
       <p class="note" role="status">
-        {found === 0 && 'Nothing in this part of the run.'}
+        {found === 0 && 'No events match the filters in this time range.'}
         {found > shown.length &&
-          `The first ${String(shown.length)} of ${String(found)} lines: zoom in, or click a moment, to see others.`}
+          `Showing the first ${String(shown.length)} of ${String(found)} events. Zoom in or click the timeline to see others.`}
       </p>
     </>
   );
@@ -158,13 +168,13 @@ function Lines({ before, after, at }: LinesProps) {
     list.scrollTop = row.offsetTop - list.clientHeight / 3;
   }, [at, before.length]);
   return (
-    <div class="scroll log" tabIndex={0} role="group" aria-label="Lines of the log">
+    <div class="scroll log" tabIndex={0} role="group" aria-label="Event list">
       <table>
         <thead class="hidden">
           <tr>
             <th scope="col">Lab time</th>
-            <th scope="col">Kind</th>
-            <th scope="col">What</th>
+            <th scope="col">Type</th>
+            <th scope="col">Event</th>
           </tr>
         </thead>
         <tbody>
@@ -175,7 +185,7 @@ function Lines({ before, after, at }: LinesProps) {
             <tr class="here" ref={here}>
               <td class="num">{timeText(at)}</td>
               <td colSpan={2}>
-                {what === null ? 'the cursor' : glued(what.text)}
+                {what === null ? 'cursor' : glued(what.text)}
                 {what !== null && what.toMs > at && <EndOf ms={what.toMs} />}
               </td>
             </tr>
@@ -199,7 +209,7 @@ function EndOf({ ms }: { readonly ms: number }) {
         pick(ms);
       }}
     >
-      to its end at {timeText(ms)}
+      Go to the end ({timeText(ms)})
     </button>
   );
 }
@@ -228,7 +238,7 @@ function Line({ line }: { readonly line: PageLine }) {
           {timeText(line.t)}
         </button>
       </td>
-      <td class="kind">{line.kind}</td>
+      <td class="kind">{KIND_LABELS[line.kind]}</td>
       <td>{line.text}</td>
     </tr>
   );

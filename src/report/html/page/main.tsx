@@ -1,6 +1,6 @@
 import { render } from 'preact';
 import { followAddress } from './address.ts';
-import { Checks } from './checks.tsx';
+import { FailedChecks, OtherChecks } from './checks.tsx';
 import { Convergence } from './convergence.tsx';
 import { Dose } from './dose.tsx';
 import { Facts } from './facts.tsx';
@@ -12,7 +12,7 @@ import { Log } from './log.tsx';
 import { Matrices } from './matrices.tsx';
 import { Measures } from './measures.tsx';
 import { Network } from './network.tsx';
-import { SectionLinks } from './section-links.tsx';
+import { followSectionLinks, SectionLinks } from './section-links.tsx';
 import { cursorMs, isZoomed, showTimeline } from './state.ts';
 import { Timeline } from './timeline.tsx';
 
@@ -22,15 +22,16 @@ function Page() {
       <Hero />
       <main>
         <SectionLinks />
-        <Checks />
+        <FailedChecks />
         <div class="moment">
-          <Network />
           <Timeline />
+          <Network />
         </div>
+        <Log />
+        <OtherChecks />
         <Convergence />
         <Matrices />
         <Ledgers />
-        <Log />
         <Measures />
         <Dose />
         <Facts />
@@ -46,6 +47,7 @@ if (root !== null) {
   followAddress();
   render(<Page />, root);
   listenToKeys();
+  followSectionLinks();
   // somebody sent a link to a moment
   if (isZoomed.peek() || cursorMs.peek() !== null) showTimeline();
 }

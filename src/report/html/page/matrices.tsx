@@ -1,6 +1,8 @@
+import { countText } from '../../../check/words.ts';
 import { groupBy } from '../../../group-by.ts';
 import { msText } from '../../figures.ts';
 import type { PageMatrix, PagePair } from '../page-data.ts';
+import { CollapsedSection } from './collapsed-section.tsx';
 import { episodeAt, MANY, type LaneValue } from './lane-value.ts';
 import { moment } from './network-state.ts';
 import { MomentText } from './network.tsx';
@@ -31,13 +33,16 @@ function Matrix({ probe, pairs }: PageMatrix) {
     receivers.has(node),
   );
   const isDense = columns.length > MOST_WIDE_COLUMNS;
+  const cut = pairs.filter(({ cutMs }) => cutMs > 0).length;
   return (
-    <section aria-labelledby={id} class={isDense ? 'matrix dense' : 'matrix'}>
-      <div class="net-head">
-        <h2 id={id}>Who reaches whom: {probe}</h2>
-        <MomentText />
-      </div>
-      <div class="scroll" tabIndex={0} role="group" aria-label={`Pairs of ${probe}`}>
+    <CollapsedSection
+      id={id}
+      class={isDense ? 'matrix dense' : 'matrix'}
+      title={`Reachability: ${probe}`}
+      summary={`${String(cut)} of ${countText(pairs.length, 'pair')} had an outage`}
+    >
+      <MomentText />
+      <div class="scroll" tabIndex={0} role="group" aria-label={`Reachability matrix of ${probe}`}>
         <table>
           <thead>
             <tr>
@@ -62,11 +67,11 @@ function Matrix({ probe, pairs }: PageMatrix) {
         </table>
       </div>
       <p class="hint">
-        ✓ reaches, ✕ does not, ~ changes fast, ? not known.{' '}
-        {isDense ? 'Point at a cell for' : 'Beside it:'} how long the pair was cut off in the whole
-        run.
+        ✓ reachable, ✕ unreachable, ~ changing rapidly, ? unknown.{' '}
+        {isDense ? 'Hover over a cell to see' : 'The time in a cell is'} the pair’s total outage
+        during the run.
       </p>
-    </section>
+    </CollapsedSection>
   );
 }
 
@@ -77,7 +82,7 @@ function Cell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: 
   return (
     <td
       class={look}
-      title={`${pair.from} to ${pair.to}: ${say}${cutFor && `; cut off for ${cutFor} in all`}`}
+      title={`${pair.from} to ${pair.to}: ${say}${cutFor && `; total outage ${cutFor}`}`}
     >
       <span role="img" aria-label={say}>
         {mark}
@@ -88,8 +93,8 @@ function Cell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: 
 }
 
 function shownAs(value: LaneValue): Readonly<Record<'look' | 'mark' | 'say', string>> {
-  if (value === true) return { look: 'reached', mark: '✓', say: 'reached' };
-  if (value === false) return { look: 'unreached', mark: '✕', say: 'not reached' };
-  if (value === MANY) return { look: 'undecided', mark: '~', say: 'changes fast' };
-  return { look: 'undecided', mark: '?', say: 'not known' };
+  if (value === true) return { look: 'reached', mark: '✓', say: 'reachable' };
+  if (value === false) return { look: 'unreached', mark: '✕', say: 'unreachable' };
+  if (value === MANY) return { look: 'undecided', mark: '~', say: 'changing rapidly' };
+  return { look: 'undecided', mark: '?', say: 'unknown' };
 }

@@ -1,6 +1,8 @@
+import { countText } from '../../../check/words.ts';
 import { measureText, resolutionText } from '../../figures.ts';
 import { measureGrid, type MeasureRow } from '../../measure-grid.ts';
 import type { ReportMeasure } from '../../report.ts';
+import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
 import { glued } from './words.ts';
 
@@ -16,8 +18,10 @@ export function Measures() {
   const grid = measureGrid(measures);
   const notes = notesOf(measures);
   return (
-    <section aria-labelledby="measures">
-      <h2 id="measures">Measures</h2>
+    <CollapsedSection id="measures" title="Measures" summary={countText(measures.length, 'value')}>
+      <p class="lead">
+        Below each value: its resolution (±) and the number of samples or episodes (n).
+      </p>
       {grid.rows.length > 0 && <Grid grid={grid} />}
       {grid.others.length > 0 && <Others measures={grid.others} />}
       {notes.length > 0 && (
@@ -27,17 +31,17 @@ export function Measures() {
           ))}
         </ol>
       )}
-    </section>
+    </CollapsedSection>
   );
 }
 
 function Grid({ grid }: { readonly grid: ReturnType<typeof measureGrid> }) {
   return (
-    <div class="scroll" tabIndex={0} role="group" aria-label="Figures of each step">
-      <table>
+    <div class="scroll" tabIndex={0} role="group" aria-label="Measures by step">
+      <table class="stacked">
         <thead>
           <tr>
-            <th scope="col">Of each step</th>
+            <th scope="col">Measure by step</th>
             {grid.steps.map((step) => (
               <th scope="col" class="num" key={step}>
                 {step}
@@ -50,7 +54,7 @@ function Grid({ grid }: { readonly grid: ReturnType<typeof measureGrid> }) {
             <tr key={row.name}>
               <Name of={row} />
               {row.cells.map((measure, i) => (
-                <td class="num" key={grid.steps[i]}>
+                <td class="num" key={grid.steps[i]} data-label={grid.steps[i]}>
                   {measure !== undefined && <Figure measure={measure} />}
                 </td>
               ))}
@@ -64,12 +68,12 @@ function Grid({ grid }: { readonly grid: ReturnType<typeof measureGrid> }) {
 
 function Others({ measures }: { readonly measures: readonly ReportMeasure[] }) {
   return (
-    <div class="scroll" tabIndex={0} role="group" aria-label="Figures">
-      <table>
+    <div class="scroll" tabIndex={0} role="group" aria-label="Measured values">
+      <table class="stacked">
         <thead>
           <tr>
             <th scope="col">Measure</th>
-            <th scope="col">During</th>
+            <th scope="col">Window</th>
             <th scope="col" class="num">
               Value
             </th>
@@ -79,8 +83,10 @@ function Others({ measures }: { readonly measures: readonly ReportMeasure[] }) {
           {measures.map((measure) => (
             <tr key={measure.name}>
               <Name of={measure} />
-              <td class="dim">{measure.window}</td>
-              <td class="num">
+              <td class="dim" data-label="Window">
+                {measure.window}
+              </td>
+              <td class="num" data-label="Value">
                 <Figure measure={measure} />
               </td>
             </tr>
@@ -96,7 +102,7 @@ function Name({ of }: { readonly of: Pick<MeasureRow, 'name' | 'form' | 'text'> 
     <th scope="row">
       {of.name}
       <span class="fault-kind">
-        {of.form} of {of.text}
+        {of.form}: {of.text}
       </span>
     </th>
   );
@@ -109,7 +115,7 @@ function Figure({ measure }: { readonly measure: ReportMeasure }) {
     <>
       <span class="value">{glued(measureText(measure))}</span>
       {measure.notes.length > 0 && (
-        <sup>{measure.notes.map((note) => notes.indexOf(note) + 1).join(' ')}</sup>
+        <sup>{measure.notes.map((note) => notes.indexOf(note) + 1).join(', ')}</sup>
       )}
       <span class="fault-kind">
         {within !== '' && `${within}, `}n = {measure.n}

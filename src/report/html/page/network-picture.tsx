@@ -1,3 +1,4 @@
+import { countText } from '../../../check/words.ts';
 import { pointOn } from '../layout/bends.ts';
 import type { PageLink, PageNetwork, PageNode } from '../network/network-data.ts';
 import { said, type Said } from './network-state.ts';
@@ -21,7 +22,7 @@ export function NetworkPicture() {
       viewBox={`0 0 ${String(network.width)} ${String(network.height)}`}
       style={{ maxWidth: `${String(Math.round(network.width * 1.35))}px` }}
       role="img"
-      aria-label={`${String(network.nodes.length)} nodes and ${String(network.links.length)} links; the list beside it says what holds at this moment`}
+      aria-label={`Topology with ${countText(network.nodes.length, 'node')} and ${countText(network.links.length, 'link')}. The list that follows describes its state.`}
     >
       <PlainLinks network={network} />
       {network.isLarge ? <Dots network={network} /> : <Cards network={network} />}

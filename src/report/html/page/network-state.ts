@@ -20,7 +20,7 @@ interface Track {
 
 /** the value of a bucket in which there were several (lanes.ts) */
 const MANY = '~';
-const CHANGING: ShownState = { say: 'changes fast', look: 'wait' };
+const CHANGING: ShownState = { say: 'changing rapidly', look: 'wait' };
 
 const tracks: ReadonlySignal<readonly Track[]> = computed(() => {
   const { network, lanes } = data;
@@ -81,8 +81,8 @@ const worthALook: ReadonlySignal<Moment> = computed(() => {
   const [step] = data.steps.filter(({ active }) => active.length > 0);
   const [first] = step?.active ?? [];
   return step === undefined || first === undefined
-    ? { ms: data.span.toMs, why: 'at the end' }
-    : { ms: (first.fromMs + first.toMs) / 2, why: `in the middle of ${step.id}` };
+    ? { ms: data.span.toMs, why: 'the end of the run' }
+    : { ms: (first.fromMs + first.toMs) / 2, why: `during step “${step.id}”` };
 });
 
 /** The change that made the picture what it is at the moment: it is drawn anew when there is another. */

@@ -10,15 +10,15 @@ export function NetworkWords() {
   const lines = linesOf(said.value);
   const shown = lines.slice(0, MOST_LINES);
   return (
-    <ul class="net-words" aria-label="The network at this moment">
+    <ul class="net-words" aria-label="Network state">
       {shown.map(({ look, who, say, about }) => (
         <li key={`${who} ${say}`} class={`look-${look}`}>
-          <b>{who}</b> {say}
+          <b>{who}:</b> {say}
           {about !== '' && <span class="dim"> ({about})</span>}
         </li>
       ))}
       {lines.length > shown.length && <li class="dim">and {lines.length - shown.length} more</li>}
-      {lines.length === 0 && <li class="dim">nothing is known of this moment</li>}
+      {lines.length === 0 && <li class="dim">No faults or observed states at this time.</li>}
     </ul>
   );
 }
@@ -51,11 +51,11 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
       return {
         look: isDouble ? 'bad' : look,
         who: at.node,
-        say: isDouble ? `is ${say}, and not the only one` : say,
+        say: isDouble ? `${say}, in conflict with another node` : say,
         about: by,
       };
     case 'port':
-      return { look, who: at.node, say: `${say} at ${at.interface}`, about: by };
+      return { look, who: `${at.node} ${at.interface}`, say, about: by };
     case 'link':
       return { look, who: at.link, say, about: by };
     case 'way': {
@@ -70,7 +70,7 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
       return {
         look,
         who: at.link,
-        say: `${say}${isBoth ? ', both ways' : `, ${wayText(at)}`}`,
+        say: `${say}${isBoth ? ', both directions' : `, ${wayText(at)}`}`,
         about: by,
       };
     }
@@ -79,13 +79,13 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
       const pair = [at.from, at.to].sort().join(' and ');
       return look === 'good'
         ? undefined
-        : { look, who: pair, say: `are no neighbours: ${say}`, about: '' };
+        : { look, who: pair, say: `neighbor state is ${say}`, about: '' };
     }
     case 'flow':
       return {
         look,
-        who: at.from,
-        say: `${say}${at.to === undefined ? '' : ` by ${at.to}`}`,
+        who: at.to === undefined ? at.from : `${at.from} → ${at.to}`,
+        say,
         about: shown.by.replace(/[.[].*$/u, ''),
       };
     default:

@@ -1,3 +1,4 @@
+import { TopologyLegend } from './legend.tsx';
 import { momentLabel } from './scale.ts';
 import { NetworkPicture } from './network-picture.tsx';
 import { NetworkWords } from './network-words.tsx';
@@ -12,7 +13,7 @@ export function Network() {
   return (
     <section aria-labelledby="network" class="network">
       <div class="net-head">
-        <h2 id="network">The network</h2>
+        <h2 id="network">Topology</h2>
         <MomentText />
       </div>
       <Player />
@@ -20,6 +21,7 @@ export function Network() {
         <NetworkPicture />
         <NetworkWords />
       </div>
+      <TopologyLegend />
       {network.problem !== undefined && <p class="hint">{network.problem}</p>}
     </section>
   );

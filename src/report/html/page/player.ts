@@ -8,8 +8,8 @@ const PACES = {
   normal: { most: 1200, least: 450, whole: 60_000 },
   fast: { most: 500, least: 150, whole: 20_000 },
 } as const;
-export type Pace = keyof typeof PACES | 'as it was';
-export const PACE_NAMES: readonly Pace[] = ['slow', 'normal', 'fast', 'as it was'];
+export type Pace = keyof typeof PACES | 'real time';
+export const PACE_NAMES: readonly Pace[] = ['slow', 'normal', 'fast', 'real time'];
 
 export const pace: Signal<Pace> = signal('normal');
 export const isPlaying: Signal<boolean> = signal(false);
@@ -59,7 +59,7 @@ export function stepTo(way: 1 | -1): void {
 
 /** Lab ms for each ms here: what is dull goes by fast, and what changes can be seen. */
 function speedAt(ms: number): number {
-  if (pace.value === 'as it was') return 1;
+  if (pace.value === 'real time') return 1;
   const { toMs } = domain.value;
   const changes = changesMs.value;
   const here = lastUpTo(changes, ms);
@@ -68,7 +68,7 @@ function speedAt(ms: number): number {
 }
 
 function standsMs(gapMs: number): number {
-  if (pace.value === 'as it was') return gapMs;
+  if (pace.value === 'real time') return gapMs;
   const { most, least, whole } = PACES[pace.value];
   return Math.min(most, Math.max(gapMs, Math.min(least, whole / (changesMs.value.length + 1))));
 }

@@ -14,7 +14,7 @@ export function Player() {
     stepTo(way === 1 ? 1 : -1);
   };
   return (
-    <div class="player" role="group" aria-label="Play the run" onKeyDown={onKeyDown}>
+    <div class="player" role="group" aria-label="Playback" onKeyDown={onKeyDown}>
       <button
         type="button"
         aria-label="Previous change"
@@ -42,8 +42,8 @@ export function Player() {
         <Icon path="M12 3v10M3 3l7 5-7 5z" />
       </button>
       <select
-        aria-label="Pace"
-        title="Pace"
+        aria-label="Speed"
+        title="Speed"
         value={pace.value}
         onChange={(event) => {
           pace.value = event.currentTarget.value as Pace;

@@ -2,6 +2,7 @@ import { trimmed } from '../../../check/words.ts';
 import type { PagePlot, PageSeries } from '../page-data.ts';
 import { scaleOf, type Scale } from './scale.ts';
 import { domain, readMs } from './state.ts';
+import { tickLabel, YAxis } from './y-axis.tsx';
 
 const PLOT_PX = 108;
 const TOP = 8;
@@ -23,12 +24,21 @@ export function Plot({ plot, width }: PlotProps) {
     <div class="tl-row plot" data-thing={`plot ${plot.name}`}>
       <div class="tl-label">
         <span class="lane-name">
-          {plot.name} <span class="unit">{plot.unit}</span>
+          {plot.name} {plot.unit !== '' && <span class="unit">({plot.unit})</span>}
         </span>
         {plot.series.map((series, i) => (
           <Legend key={series.name} series={series} index={i} isNamed={series.name !== plot.name} />
         ))}
+        {highest !== null && (
+          <span class="unit">
+            peak {trimmed(highest, highest < 10 ? 1 : 0)} {plot.unit}, off scale
+          </span>
+        )}
       </div>
+      <YAxis
+        height={PLOT_PX}
+        ticks={marks.map((value) => ({ y: y(value), label: tickLabel(value) }))}
+      />
       <svg width={width} height={PLOT_PX} role="img" aria-label={`${plot.name}, ${plot.summary}`}>
         <g class="grid">
           {marks.map((value) => (
@@ -41,21 +51,6 @@ export function Plot({ plot, width }: PlotProps) {
             <path class="line" d={line(series, x, y, width)} />
           </g>
         ))}
-        <g class="grid">
-          {marks.map((value) => (
-            <text
-              key={value}
-              x={width - 4}
-              y={y(value) + (value === 0 ? -3 : 11)}
-              text-anchor="end"
-            >
-              {trimmed(value, decimalsOf(most))} {plot.unit}
-              {value === most &&
-                highest !== null &&
-                ` (up to ${trimmed(highest, highest < 10 ? 1 : 0)} ${plot.unit})`}
-            </text>
-          ))}
-        </g>
       </svg>
     </div>
   );
@@ -78,7 +73,7 @@ function Legend({ series, index, isNamed }: LegendProps) {
       </svg>
       {isNamed && series.name}
       {value !== undefined && (
-        <span class="lane-value">{value === null ? 'not known' : trimmed(value, 2)}</span>
+        <span class="lane-value">{value === null ? 'unknown' : trimmed(value, 2)}</span>
       )}
     </span>
   );
@@ -94,7 +89,7 @@ function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null
 
 /**
  * The top of the axis. A few seconds far above all others would press those flat: then they run out of the picture, and
- * the label at the top says how high they go.
+ * a note next to the plot says how high they go.
  */
 function topOf(plot: PagePlot): { readonly top: number; readonly highest: number | null } {
   const lines = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));
@@ -108,11 +103,6 @@ function topOf(plot: PagePlot): { readonly top: number; readonly highest: number
   const power = 10 ** Math.floor(Math.log10(wanted));
   const top = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= wanted) ?? 10) * power;
   return { top, highest: isFar ? highest : null };
-}
-
-/** So that half of the top is another mark than the top. */
-function decimalsOf(most: number): number {
-  return Math.max(0, Math.min(9, 2 - Math.floor(Math.log10(most))));
 }
 
 /** A second has one value, from its start to its end; one that is not known is a hole. */

@@ -46,10 +46,32 @@ function sectionsOf(main: Element): readonly SectionLink[] {
 
 /** The URL fragment holds the zoom and the cursor, so following the link itself would reset them. */
 function jumpTo(id: string, event: MouseEvent): void {
-  const heading = document.getElementById(id);
-  if (heading === null || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  if (event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
-  heading.tabIndex = -1;
-  heading.focus({ preventScroll: true });
-  heading.scrollIntoView({ block: 'start' });
+  showSection(id);
+}
+
+/** Opens the section that the URL names, such as `report.html#measures`, now and whenever the fragment changes. */
+export function followSectionLinks(): void {
+  const follow = (): void => {
+    const named = [...document.querySelectorAll('section h2[id]')].find(({ id }) =>
+      [id, encodeURIComponent(id)].includes(location.hash.slice(1)),
+    );
+    if (named !== undefined) showSection(named.id);
+  };
+  window.addEventListener('hashchange', follow);
+  // The timeline is drawn in a second render, which moves the sections below it.
+  requestAnimationFrame(follow);
+}
+
+function showSection(id: string): void {
+  const heading = document.getElementById(id);
+  if (heading === null) return;
+  const details = heading.closest('details');
+  if (details !== null) details.open = true;
+  // The summary of a collapsed section takes the focus itself, so that Enter closes the section again.
+  const target = heading.closest('summary') ?? heading;
+  if (target === heading) heading.tabIndex = -1;
+  target.focus({ preventScroll: true });
+  target.scrollIntoView({ block: 'start' });
 }

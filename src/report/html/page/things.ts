@@ -54,7 +54,7 @@ export function episodeSubject(
       violations.some((one) => one.fromMs < toMs && one.toMs > fromMs),
   );
   const [check] = counting;
-  const against = check === undefined ? '' : `, which counts against “${check.name}”`;
+  const against = check === undefined ? '' : `, a violation of “${check.name}”`;
   return {
     fromMs,
     toMs,
@@ -64,15 +64,19 @@ export function episodeSubject(
 
 function ofTrack(track: PageTrack, ms: number, missedMs: number): Subject | null {
   const marks = [
-    ...track.lostMs.map((at) => ({ at, fate: 'lost', rank: 0 })),
-    ...track.unknownMs.map((at) => ({ at, fate: 'fate not known', rank: 1 })),
-    ...track.passedMs.map((at) => ({ at, fate: 'passed', rank: 2 })),
+    ...track.lostMs.map((at) => ({ at, fate: 'dropped', rank: 0 })),
+    ...track.unknownMs.map((at) => ({ at, fate: 'delivery unknown', rank: 1 })),
+    ...track.passedMs.map((at) => ({ at, fate: 'delivered', rank: 2 })),
   ].filter(({ at }) => Math.abs(at - ms) <= missedMs);
   const [first] = marks.sort(
     (a, b) => a.rank - b.rank || Math.abs(a.at - ms) - Math.abs(b.at - ms),
   );
   if (first === undefined) return null;
-  return { fromMs: first.at, toMs: first.at, text: `a frame of ${track.name}: ${first.fate}` };
+  return {
+    fromMs: first.at,
+    toMs: first.at,
+    text: `control packet (${track.name}): ${first.fate}`,
+  };
 }
 
 function ofPlot({ name, unit, series }: PagePlot, ms: number): Subject | null {
@@ -80,7 +84,7 @@ function ofPlot({ name, unit, series }: PagePlot, ms: number): Subject | null {
     const i = fromMs.findLastIndex((at) => at <= ms);
     const known = value[i] ?? null;
     if (i < 0 || ms > toMs) return [];
-    const text = `${of} ${known === null ? 'not known' : `${trimmed(known, 2)} ${unit}`}`;
+    const text = `${of} ${known === null ? 'unknown' : `${trimmed(known, 2)} ${unit}`}`;
     return [{ fromMs: fromMs[i] ?? ms, toMs: fromMs[i + 1] ?? toMs, text }];
   });
   if (points.length === 0) return null;

@@ -1,7 +1,9 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { countText } from '../../../check/words.ts';
 import type { PageLane } from '../page-data.ts';
 import { Axis, Cursor, Shades, Steps } from './frame.tsx';
 import { Lane } from './lane.tsx';
+import { TimelineLegend } from './legend.tsx';
 import { Plot } from './plot.tsx';
 import { Tracks } from './tracks.tsx';
 import { useDrag } from './drag.ts';
@@ -39,10 +41,9 @@ export function Timeline() {
           </>
         )}
       </div>
+      <TimelineLegend />
       <p class="hint">
-        Click anything for the events around it; drag to zoom in. Of the control frames on links
-        with faults, a tall mark is one that did not come out, and of a dot nobody knows whether it
-        did. Red under a signal is what a check did not allow. <kbd>?</kbd> lists the keys.
+        Click to see nearby events. Drag to zoom. Press <kbd>?</kbd> for keyboard shortcuts.
       </p>
     </section>
   );
@@ -50,7 +51,7 @@ export function Timeline() {
 
 function Tools() {
   return (
-    <div class="tools" role="group" aria-label="What the timeline shows">
+    <div class="tools" role="group" aria-label="Timeline controls">
       <button type="button" onClick={showAll} disabled={!isZoomed.value}>
         Whole run
       </button>
@@ -89,7 +90,8 @@ function Tools() {
 
 function CursorTime() {
   const at = readMs.value;
-  const wrong = wrongAddress.value === '' ? '' : `This run has no moment “${wrongAddress.value}”`;
+  const wrong =
+    wrongAddress.value === '' ? '' : `The link’s time “${wrongAddress.value}” is not in this run`;
   const said = copied.value === '' ? wrong : copied.value;
   return (
     <output class="at">
@@ -135,7 +137,9 @@ function Owner({ name, lanes, width }: OwnerProps) {
       {others.length > few && (
         <div class="tl-row more">
           <button type="button" class="link" aria-expanded={open} onClick={() => setOpen(!open)}>
-            {open ? 'fewer of' : `${String(others.length)} more of`} {name}
+            {open
+              ? `Show fewer ${name} signals`
+              : `Show ${countText(others.length, `${asked.length === 0 ? '' : 'more '}${name} signal`)}`}
           </button>
         </div>
       )}
@@ -149,7 +153,8 @@ const PAPER_PX = 676;
 /** The width of an element, px; it follows the window and the paper. */
 function useWidth(ref: { readonly current: HTMLElement | null }): number {
   const [width, setWidth] = useState(0);
-  useEffect(() => {
+  // Measured before the first paint, so that the sections below are in place when a link scrolls to one.
+  useLayoutEffect(() => {
     const element = ref.current;
     if (element === null) return undefined;
     const measure = (): void => {

@@ -20,7 +20,9 @@ export function Tracks({ width }: { readonly width: number }) {
       {tracks.length > SHOWN + 1 && (
         <div class="tl-row more">
           <button type="button" class="link" aria-expanded={open} onClick={() => setOpen(!open)}>
-            {open ? 'fewer frames' : `${String(tracks.length - SHOWN)} more kinds of frame`}
+            {open
+              ? 'Show fewer control packet rows'
+              : `Show ${String(tracks.length - SHOWN)} more control packet rows`}
           </button>
         </div>
       )}

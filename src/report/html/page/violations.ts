@@ -2,10 +2,10 @@ import { msText } from '../../figures.ts';
 import type { ReportCheck, ReportSpan } from '../../report.ts';
 import { cursorMs, data, lookAt } from './state.ts';
 
-/** '“two masters stay within budget” did not hold for 391 ms' */
+/** '“two masters stay within budget” was violated for 391 ms' */
 export function violationText({ name }: ReportCheck, { fromMs, toMs }: ReportSpan): string {
   const lasted = toMs > fromMs ? ` for ${msText(toMs - fromMs)}` : '';
-  return `“${name}” did not hold${lasted}`;
+  return `“${name}” was violated${lasted}`;
 }
 
 /** Shows the next violation of any check, or the one before; after the last one it stays there. */

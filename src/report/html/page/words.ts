@@ -1,3 +1,11 @@
+/** The result of fault verification, as shown in the header and in its section. */
+export const DOSE_RESULTS = {
+  delivered: 'as configured',
+  'not-delivered': 'not as configured',
+  'not-asked': 'no faults injected',
+  unknown: 'not measured',
+} as const;
+
 /** A figure and its unit stay on one line. */
 export function glued(text: string): string {
   return text.replace(/(\d) (s|ms|µs|%|kbit\/s|episodes?|times)(?![\w])/g, '$1\u00a0$2');

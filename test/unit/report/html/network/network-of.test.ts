@@ -90,7 +90,7 @@ describe('the network at a moment', () => {
       plan: { steps: [step('stop', fault('node-stop', {}, { nodes: ['fw-a'] }))] },
     });
     assert.deepEqual(saidAt(found, 15), ['fw-a: as the plan says it', 'fw-a: off']);
-    assert.deepEqual(saidAt(found, 35), ['fw-b: fenced', 'r1: zebra ended']);
+    assert.deepEqual(saidAt(found, 35), ['fw-b: fenced', 'r1: zebra exited']);
     assert.deepEqual(saidAt(found, 45), ['fw-b: fenced']);
   });
 

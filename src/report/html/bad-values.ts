@@ -1,0 +1,71 @@
+import { ownerOf } from '../../check/signal-history.ts';
+import { signalName, type Direction } from '../../observe/direction.ts';
+import { observerKind } from '../../observe/registry.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { probeKind } from '../../probe/registry.ts';
+import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
+import type { PageLane } from './page-data.ts';
+
+type Lane = Pick<PageLane, 'name' | 'type' | 'steps'>;
+
+/**
+ * The values of a lane that mean an outage or another fault, such as `false` for `ping.ok` and `true` for `arp.conflict`.
+ * The list is empty if no value is known to be bad.
+ */
+export function badValues(lane: Lane, plan: Plan): readonly SignalValue[] {
+  const direction = declaredDirection(lane.name, plan);
+  if (lane.type === 'boolean') {
+    const good = requiredValue(lane.name, plan) ?? declaredValue(direction);
+    return good === undefined ? [] : [!good];
+  }
+  const seen = [...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null))];
+  if (direction === 'one') {
+    // A lab that is ready with two masters was designed that way.
+    return seen.filter((value) => value !== 1 && (value === 0 || value !== lane.steps[1]));
+  }
+  // Many counts are totals that only grow, so a higher or lower value is not an outage.
+  if (typeof direction === 'string') return [];
+  return seen.filter((value) =>
+    'good' in direction
+      ? !direction.good.includes(String(value))
+      : direction.bad.includes(String(value)),
+  );
+}
+
+function declaredDirection(path: string, { observers, probes }: Plan): Direction {
+  const id = ownerOf(path);
+  const observer = observers.find((one) => one.id === id);
+  const probe = probes.find((one) => one.id === id);
+  // A guard's signal is true once the guard has tripped.
+  if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
+  const kind = observer === undefined ? probeKind(probe?.kind ?? '') : observerKind(observer.kind);
+  return kind?.better[signalName(path)] ?? 'depends';
+}
+
+function declaredValue(direction: Direction): boolean | undefined {
+  return direction === 'higher' || direction === 'lower' ? direction === 'higher' : undefined;
+}
+
+/**
+ * The value that `ready`, `always` and `never` require, if they agree. It overrides the declared direction: in an isolation
+ * test with `never: ping.ok`, a working ping is the fault.
+ */
+function requiredValue(path: string, { ready, checks }: Plan): boolean | undefined {
+  const required = new Set([
+    ...ready.that.flatMap(({ expression }) => impliedValues(path, expression, true)),
+    ...checks.flatMap(({ form, expression }) =>
+      form === 'always' || form === 'never'
+        ? impliedValues(path, expression, form === 'always')
+        : [],
+    ),
+  ]);
+  return required.size === 1 ? required.has(true) : undefined;
+}
+
+/** The values that the signal must have for the expression to have the given value. */
+function impliedValues(path: string, expression: Expression, value: boolean): readonly boolean[] {
+  if (expression.type === 'signal') return expression.path === path ? [value] : [];
+  if (expression.type === 'not') return impliedValues(path, expression.of, !value);
+  if (expression.type !== 'binary' || expression.operator !== (value ? 'and' : 'or')) return [];
+  return [expression.left, expression.right].flatMap((side) => impliedValues(path, side, value));
+}

@@ -1,0 +1,45 @@
+/**
+ * The link from a report to the dashboard. A report cannot test whether a file exists, so it records where it was written:
+ * the directory names from the dashboard's directory down to the run directory, such as ['reports', 'nightly', 'flaky-wan-1'].
+ * It shows the link only while its URL still matches that path.
+ */
+
+export const DASHBOARD_META = 'chaos-dashboard';
+
+const GENERATOR = '<meta name="generator" content="chaos">\n';
+const OLD_PATH = new RegExp(`^<meta name="${DASHBOARD_META}" content="[^"]*">\\n`, 'u');
+
+/** Returns report.html with the path recorded in its head. Replaces a path that was recorded before. */
+export function withDashboardPath(html: string, path: readonly string[]): string {
+  const start = html.indexOf(GENERATOR);
+  if (start < 0) return html;
+  const end = start + GENERATOR.length;
+  const meta = `<meta name="${DASHBOARD_META}" content="${path.map(encodeURIComponent).join('/')}">\n`;
+  return `${html.slice(0, end)}${meta}${html.slice(end).replace(OLD_PATH, '')}`;
+}
+
+/**
+ * Returns the relative URL of the dashboard, or undefined if the report was moved away from it.
+ * @param recorded the content of the meta element
+ */
+export function dashboardHref(
+  recorded: string,
+  { protocol, pathname }: { readonly protocol: string; readonly pathname: string },
+): string | undefined {
+  const path = decodedNames(recorded);
+  const here = decodedNames(pathname).slice(1, -1);
+  if (path.length < 2) return undefined;
+  const isInPlace = here.slice(-path.length).join('/') === path.join('/');
+  // `chaos serve` serves the dashboard's directory as the root.
+  const isServed = protocol !== 'file:' && here.join('/') === path.slice(1).join('/');
+  return isInPlace || isServed ? `${'../'.repeat(path.length - 1)}index.html` : undefined;
+}
+
+function decodedNames(path: string): readonly string[] {
+  try {
+    return path.split('/').map(decodeURIComponent);
+  } catch {
+    // A malformed escape matches no path.
+    return [];
+  }
+}

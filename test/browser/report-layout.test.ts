@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { bundlePage } from '../../scripts/bundle-page.mjs';
+import { withDashboardPath } from '../../src/report/html/dashboard-link.ts';
+import { renderReports } from '../../src/report/render-reports.ts';
+import { flakyWanRun } from '../golden/flaky-wan-run.ts';
+import { convergingRun } from '../unit/check/converging-run.ts';
+import { makeRun } from '../unit/check/make-run.ts';
+import { splitBrain } from '../unit/ledger/split-brain.ts';
+import { startChromium, waitUntil } from './chromium.ts';
+
+const COLLAPSED = ['Expected failures', 'Passed checks', 'Measures', 'Fault verification'];
+const LINKED = 'reports/batch #1/run/report.html';
+const COPIED = 'elsewhere/batch #1/run/report.html';
+
+/** Lists the elements that hide content horizontally, and the text that lies outside the window or its chart. */
+const CLIPPED = `[...document.querySelectorAll('#page *')].filter((element) => {
+  const box = element.getBoundingClientRect();
+  if (box.width <= 1 || element.closest('.hidden') !== null) return false;
+  if (element instanceof SVGElement) {
+    if (element.tagName !== 'text') return false;
+    const chart = element.ownerSVGElement.getBoundingClientRect();
+    return box.left < chart.left - 1 || box.right > chart.right + 1;
+  }
+  const hidesContent = getComputedStyle(element).overflowX !== 'visible' && element.scrollWidth > element.clientWidth + 1;
+  return hidesContent || box.left < 0 || box.right > innerWidth;
+}).map((element) => element.outerHTML.slice(0, 120))`;
+
+describe('the layout of report.html', function () {
+  this.timeout(60_000);
+  let browser: Browser | undefined;
+  let directory: string | undefined;
+  let page: Page;
+
+  before(async function () {
+    browser = await startChromium();
+    if (browser === undefined) this.skip();
+    const top = (directory = mkdtempSync(join(tmpdir(), 'chaos-layout-')));
+    const assets = await bundlePage('src/report/html/page');
+    const htmlOf = ({ run, events }: ReturnType<typeof makeRun>): string => {
+      const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
+      return (
+        renderReports({ run, events: lines, host: '', page: assets }).files['report.html'] ?? ''
+      );
+    };
+    const failing = renderReports({ ...flakyWanRun(1), page: assets }).files['report.html'] ?? '';
+    const linked = withDashboardPath(failing, ['reports', 'batch #1', 'run']);
+    for (const [name, html] of Object.entries({
+      'failing.html': failing,
+      'convergence.html': htmlOf(convergingRun({})),
+      'ledger.html': htmlOf(makeRun({ more: splitBrain() })),
+      'reports/index.html': '<h1>All runs</h1>',
+      [LINKED]: linked,
+      [COPIED]: linked,
+    })) {
+      mkdirSync(dirname(join(top, name)), { recursive: true });
+      writeFileSync(join(top, name), html);
+    }
+  });
+
+  afterEach(() => (page as Page | undefined)?.close());
+
+  after(async () => {
+    await browser?.close();
+    if (directory !== undefined) rmSync(directory, { recursive: true });
+  });
+
+  async function open(name: string, { width = 1280, hash = '' } = {}): Promise<void> {
+    assert.ok(browser && directory);
+    page = await browser.newPage({ viewport: { width, height: 900 }, reducedMotion: 'reduce' });
+    await page.goto(`${pathToFileURL(join(directory, name)).href}${hash}`);
+    await page.waitForSelector('.tl-axis');
+  }
+
+  const openSections = (): Promise<string[]> =>
+    page.locator('.collapsed > details[open] h2').allTextContents();
+  const link = (name: string) => page.getByRole('link', { name, exact: true });
+
+  it('shows failed checks, then the timeline, then the collapsed sections', async () => {
+    await open('failing.html');
+    const titles = ['Failed checks', 'Timeline', 'Topology', 'Events', ...COLLAPSED, 'Run details'];
+    assert.deepEqual(await page.locator('main h2').allTextContents(), titles);
+    assert.deepEqual(await page.locator('nav a').allTextContents(), titles);
+    assert.deepEqual(await page.locator('.collapsed h2').allTextContents(), COLLAPSED);
+    assert.deepEqual(await openSections(), []);
+    assert.match(await page.locator('.check h3').first().innerText(), /^Failed “dual master/);
+  });
+
+  it('opens a section from the navigation, and keeps the selected time', async () => {
+    await open('failing.html', { hash: '#t=213s' });
+    await link('Passed checks').click();
+    assert.deepEqual(await openSections(), ['Passed checks']);
+    assert.equal(await page.locator('.check.pass').first().isVisible(), true);
+    assert.equal(new URL(page.url()).hash, '#t=213s');
+  });
+
+  it('opens the section that the URL names, and scrolls to it', async () => {
+    await open('failing.html', { hash: '#measures' });
+    await waitUntil(
+      page,
+      `Math.abs(document.getElementById('measures').getBoundingClientRect().top) < 50`,
+    );
+    assert.deepEqual(await openSections(), ['Measures']);
+    await page.evaluate(`location.hash = '#dose'`);
+    await page.locator('.dose table').waitFor();
+  });
+
+  it('opens every section for printing, and closes them again', async () => {
+    await open('failing.html');
+    await link('Measures').click();
+    await page.evaluate(`dispatchEvent(new Event('beforeprint'))`);
+    assert.deepEqual(await openSections(), COLLAPSED);
+    await page.evaluate(`dispatchEvent(new Event('afterprint'))`);
+    assert.deepEqual(await openSections(), ['Measures']);
+  });
+
+  it('links to the dashboard', async () => {
+    await open(LINKED);
+    await link('Dashboard').click();
+    await page.getByRole('heading', { name: 'All runs' }).waitFor();
+  });
+
+  for (const name of ['failing.html', COPIED]) {
+    it(`has no dashboard link without a dashboard (${name})`, async () => {
+      await open(name);
+      assert.equal(await link('Dashboard').count(), 0);
+    });
+  }
+
+  for (const name of ['failing.html', 'convergence.html', 'ledger.html']) {
+    it(`cuts nothing off at 400 px (${name})`, async () => {
+      await open(name, { width: 400 });
+      await page.evaluate(
+        `document.querySelectorAll('details').forEach((details) => { details.open = true; })`,
+      );
+      await page.evaluate(
+        `document.querySelectorAll('.more button, .tick input:not(:checked)').forEach((control) => control.click())`,
+      );
+      assert.deepEqual(await page.evaluate(CLIPPED), []);
+    });
+  }
+
+  it('aligns the directions in the fault table', async () => {
+    await open('failing.html');
+    await link('Fault verification').click();
+    const lefts = await page.evaluate<number[]>(
+      `[...document.querySelectorAll('td.way')].map((cell) => cell.offsetLeft + parseFloat(getComputedStyle(cell).paddingLeft))`,
+    );
+    assert.ok(lefts.length > 3);
+    assert.equal(new Set(lefts).size, 1);
+  });
+
+  it('draws an outage larger than the healthy state, with a legend and y axes', async () => {
+    await open('failing.html');
+    const row = page.locator('[data-thing="lane users-b.ok"]');
+    const outage = await row.locator('.outage').boundingBox();
+    const healthy = await row.locator('.healthy').boundingBox();
+    assert.ok(outage && healthy && outage.height > 3 * healthy.height);
+    assert.match(await page.getByRole('list', { name: 'Timeline legend' }).innerText(), /outage/);
+    const ticks = page.locator('[data-thing="plot loss"] .y-axis text');
+    assert.deepEqual(await ticks.allTextContents(), ['0', '50', '100']);
+  });
+
+  it('opens the event list without packets, daemon logs or fault details', async () => {
+    await open('failing.html');
+    assert.equal(await page.locator('.log tr:is(.frame, .daemon, .probe, .detail)').count(), 0);
+    assert.match(await page.locator('.log tr.fault').first().innerText(), /step "bursts" started/);
+    await page.getByLabel('fault details').check();
+    await page.locator('.log tr.detail').first().waitFor();
+  });
+});
