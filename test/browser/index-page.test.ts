@@ -3,11 +3,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Locator } from 'playwright-core';
 import { indexHtml } from '../../src/history/index-html.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { madeHistory } from '../unit/history/made-history.ts';
 import { madeRun } from '../unit/history/made-runs.ts';
 import { startChromium, waitUntil } from './chromium.ts';
+import { overflowingElements } from './overflowing-elements.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -62,6 +64,26 @@ describe('index.html in a browser', function () {
         running,
       ],
       running: [running.directory],
+    });
+    const long = 'a_very_long_name_without_a_place_to_break_'.repeat(2);
+    write('long.html', {
+      runs: [0, 1].flatMap((minute) =>
+        Array.from({ length: 20 }, (_, i) => {
+          const measures = [{ name: long, unit: 'kbit/s', value: 90_000 + 1000 * minute + i }];
+          const outcome = i < 2 ? 'fail' : 'pass';
+          const checks = [{ name: `${long}${String(i)}`, outcome }];
+          const reason = i < 2 ? checks[0].name : 'all 4 checks passed';
+          return madeRun({
+            ...at(minute),
+            scenario: long,
+            seed: i + 1,
+            measures,
+            outcome,
+            checks,
+            reason,
+          });
+        }),
+      ),
     });
     write('large.html', madeHistory({ nights: 200, seeds: 5 }));
   });
@@ -120,7 +142,7 @@ describe('index.html in a browser', function () {
       await page.locator('h1').innerText(),
       '2 of 8 scenarios failing, 1 could not run, 2 inconclusive',
     );
-    assert.match(await page.locator('.news').first().innerText(), /^New\s+stp-silent-cut/);
+    assert.match(await page.locator('.news').first().innerText(), /^New failures\s+stp-silent-cut/);
     assert.match(await page.locator('.fault-of-ours').innerText(), /stp-carrier-cut/);
     assert.deepEqual((await rowNames(page)).slice(0, 2), ['redis-two-masters', 'stp-silent-cut']);
     await page.context().close();
@@ -141,7 +163,7 @@ describe('index.html in a browser', function () {
     const { page } = await open('usual.html');
     await page.getByRole('combobox', { name: 'Scenario' }).selectOption('flaky-wan');
     await page.waitForSelector('#measures');
-    const table = page.getByRole('link', { name: 'These runs side by side' });
+    const table = page.getByRole('link', { name: 'Compare these runs side by side' });
     assert.equal(await table.getAttribute('href'), '2026-12-21/table-flaky-wan.html');
     await page.getByRole('button', { name: 'Pass' }).click();
     await waitUntil(page, () => location.hash.includes('outcome=pass'));
@@ -165,7 +187,7 @@ describe('index.html in a browser', function () {
     await page.getByRole('searchbox').pressSequentially('acknowledged orders');
     assert.deepEqual(await rowNames(page), ['redis-two-masters']);
     assert.equal(await page.evaluate('history.length'), before);
-    await page.getByRole('link', { name: 'Show all' }).click();
+    await page.getByRole('link', { name: 'Clear filters' }).click();
     assert.equal((await rowNames(page)).length, 8);
     await page.context().close();
   });
@@ -174,7 +196,7 @@ describe('index.html in a browser', function () {
     const { page } = await open('usual.html');
     const moved = page.locator('section:has(#moved) .measure');
     await moved.first().waitFor();
-    assert.match(await moved.first().innerText(), /dual-master\[deaf\][^]*42\.\d+ s → 12\.\d+ s\. Another then: images and keepalived 2\.2\.7 → 2\.2\.8/); // prettier-ignore
+    assert.match(await moved.first().innerText(), /dual-master\[deaf\][^]*42\.\d+ s → 12\.\d+ s\. Changed at the same time: images and keepalived 2\.2\.7 → 2\.2\.8/); // prettier-ignore
     await page.context().close();
   });
 
@@ -189,7 +211,7 @@ describe('index.html in a browser', function () {
     assert.match(await at(), /^stp-silent-cut, 20 Dec: 2 pass/);
     await page.keyboard.press('Enter');
     await waitUntil(page, () => location.hash.includes('night='));
-    assert.equal(await page.locator('.runs tbody tr').count(), 2);
+    assert.equal(await page.locator('.runs tbody .seeds a').count(), 2);
     await page.context().close();
   });
 
@@ -207,10 +229,89 @@ describe('index.html in a browser', function () {
     const { page } = await open('large.html');
     assert.ok((await page.locator('.runs tbody tr').count()) <= 40);
     assert.ok((await page.locator('*').count()) < 4000);
-    await page.getByRole('button', { name: /other runs/ }).click();
+    await page.getByRole('button', { name: /runs hidden/ }).click();
     assert.ok((await page.locator('.runs tbody tr').count()) > 200);
     await page.context().close();
   });
+
+  it('draws each trend on a labelled y axis, with a legend', async () => {
+    const { page } = await open('usual.html', { hash: '#scenario=flaky-wan' });
+    const measure = page.locator('.measure', { hasText: 'dual-master[deaf]' });
+    const labels = measure.locator('.y-axis span');
+    assert.deepEqual(await labels.allInnerTexts(), ['0 s', '20 s', '40 s', '60 s']);
+    const middleOf = async (locator: Locator): Promise<number> => {
+      const { y, height } = await locator.boundingBox();
+      return y + height / 2;
+    };
+    const [zero, sixty] = [await middleOf(labels.first()), await middleOf(labels.last())];
+    const drawn =
+      (60 * (zero - (await middleOf(measure.locator('.dot').first())))) / (zero - sixty);
+    assert.ok(Math.abs(drawn - 42) < 1.5, `the first batch is drawn at ${String(drawn)} s`);
+    assert.match(
+      await page.locator('#measures + .legend').innerText(),
+      /Median[^]*Lowest to highest[^]*Step change/,
+    );
+    assert.match(
+      await page.locator('#scenarios + .legend').innerText(),
+      /one batch[^]*Fail[^]*Pass/,
+    );
+    await page.context().close();
+  });
+
+  it('shows the previous value of a measure, and all earlier values on request', async () => {
+    const { page } = await open('usual.html', { hash: '#scenario=flaky-wan' });
+    const measure = page.locator('.measure', { hasText: 'dual-master[deaf]' });
+    assert.match(await measure.locator('.previous').innerText(), /^previous 12\.\d+ s$/);
+    await measure.getByText('Values of 14 batches').click();
+    const rows = measure.locator('tbody tr');
+    assert.match(await rows.last().innerText(), /^8 Dec\s+4[12](\.\d+)? s/);
+    assert.equal(await rows.count(), 14);
+    await page.context().close();
+  });
+
+  it('lists seeds with the same result in one row, and different failures apart', async () => {
+    const { page } = await open('long.html', { hash: '#last=1' });
+    const rows = page.locator('.runs tbody tr');
+    assert.deepEqual(await rows.locator('.badge').allInnerTexts(), ['Fail', 'Fail', 'Pass']);
+    assert.equal(await page.locator('.runs').getByText('All 4 checks passed.').count(), 1);
+    await rows.last().getByRole('button', { name: 'Show 6 more' }).click();
+    await rows
+      .last()
+      .getByRole('link', { name: /seed 20$/ })
+      .waitFor();
+    assert.equal(await rows.last().getByRole('link').count(), 18);
+    await page.context().close();
+  });
+
+  it('folds the summaries of further seeds', async () => {
+    const { page } = await open('usual.html', { hash: '#scenario=flaky-wan&last=1' });
+    const row = page.locator('.runs tbody tr');
+    assert.equal((await row.innerText()).match(/Both firewalls/g).length, 1);
+    await row.getByText('5 more summaries').click();
+    await row.getByText(/^Seed 6: Both firewalls/).waitFor();
+    await page.context().close();
+  });
+
+  for (const [name, hash] of [
+    ['usual.html', ''],
+    ['usual.html', '#scenario=flaky-wan'],
+    ['long.html', ''],
+    ['long.html', `#scenario=${'a_very_long_name_without_a_place_to_break_'.repeat(2)}`],
+  ]) {
+    it(`cuts nothing off at 400 px, and keeps each seed on one line: ${name}${hash.slice(0, 20)}`, async () => {
+      const { page } = await open(name, { width: 400, hash });
+      if (hash !== '') {
+        await page.locator('.values summary').first().click();
+        await page.locator('.values table').waitFor();
+      }
+      assert.deepEqual(await overflowingElements(page), []);
+      const heights = await page
+        .locator('.seeds > *')
+        .evaluateAll((seeds) => seeds.map((seed) => seed.getBoundingClientRect().height));
+      assert.ok(heights.length > 0 && Math.max(...heights) < 30, String(heights));
+      await page.context().close();
+    });
+  }
 
   it('prints without its controls', async () => {
     const { page } = await open('usual.html');

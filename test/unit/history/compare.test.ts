@@ -45,7 +45,7 @@ describe('runs compared', () => {
     );
     assert.equal(only(comparison).measures[0].judged, 'too-few');
     const text = comparisonText(comparison);
-    assert.match(text, /too few runs: these differ, perhaps by chance/);
+    assert.match(text, /these values differ, but more runs are needed/);
     assert.match(text, /outage +1 s +9 s +\+8 s/);
   });
 
@@ -53,7 +53,7 @@ describe('runs compared', () => {
     const night = madeNight('a', 3, usual);
     const again = compare(night, night);
     assert.equal(only(again).measures[0].judged, 'steady');
-    assert.match(comparisonText(again), /^The same runs again, to the last byte, of 1 scenario/);
+    assert.match(comparisonText(again), /^The runs are identical in 1 scenario/);
     // five nights of the same three runs are no fifteen witnesses
     const nights = Array.from({ length: 5 }, () => night).flat();
     assert.equal(only(compare(nights, madeNight('b', 10, usual))).measures[0].before.length, 3);

@@ -54,7 +54,7 @@ describe('the gate', () => {
       [10, 16].map((level, i) => madeNight(`n${i}`, 10, at(level), { better }));
     const found = gate(...nights(null));
     assert.equal(found.outcome, 'unknown');
-    assert.match(found.unknown[0].why, /the better direction is not known/);
+    assert.match(found.unknown[0].why, /cannot tell whether this is better or worse/);
     assert.equal(gate(...nights('neither')).outcome, 'nothing-worse');
   });
 
@@ -63,7 +63,7 @@ describe('the gate', () => {
     failed[3] = { ...failed[3], outcome: 'fail', checks: holds('fail') };
     const { outcome, worse } = gate(good, failed);
     assert.equal(outcome, 'worse');
-    assert.equal(worse[0].why, 'failed in 1 of 10 runs, and held in all 10 before');
+    assert.equal(worse[0].why, 'failed in 1 of 10 runs, but never in the baseline (10 runs)');
     // what failed before now and then may do so again
     assert.equal(gate(failed, failingIn(1, madeNight('c', 10, at(10)))).outcome, 'nothing-worse');
     const known = failed.with(3, { ...failed[3], outcome: 'pass', checks: holds('known') });
@@ -72,7 +72,8 @@ describe('the gate', () => {
 
   it('is shut by what is left behind on the machine', () => {
     const dirty = madeNight('b', 10, at(10)).with(0, madeRun({ night: 'b', outcome: 'not-clean' }));
-    assert.match(gate(good, dirty).worse[0].why, /violated in 1 of 10 runs/);
+    assert.equal(gate(good, dirty).worse[0].what, 'chaos cleans up after the run');
+    assert.match(gate(good, dirty).worse[0].why, /failed in 1 of 10 runs/);
   });
 
   it('fails on a deterministic regression with three seeds, among many other measures', () => {
@@ -119,7 +120,7 @@ describe('the gate', () => {
     ];
     const { outcome, worse } = gate(before, onDay(22, bad));
     assert.equal(outcome, 'worse');
-    assert.match(worse[0].why, /^compared with the newest night of the baseline: failed in 2 of 2/);
+    assert.match(worse[0].why, /^compared with the newest batch of the baseline: failed in 2 of 2/);
   });
 
   it('keeps failing when a regression has become most of the baseline', () => {
@@ -133,7 +134,7 @@ describe('the gate', () => {
     );
     for (const all of [slower, broken]) {
       const { worse } = gate(all.slice(0, -1).flat(), all.at(-1));
-      assert.match(worse[0].why, /^compared with the night of 2026-12-10T02:00: /);
+      assert.match(worse[0].why, /^compared with the batch of 2026-12-10T02:00: /);
       assert.equal(gate(all.at(-2), all.at(-1)).outcome, 'nothing-worse');
     }
   });
@@ -190,22 +191,22 @@ describe('the gate', () => {
     'too few runs': [
       madeNight('a', 2, () => 10),
       madeNight('b', 2, () => 10),
-      /2 runs against 2 are too few.*about 4 seeds are needed/,
+      /too few runs \(2 before, 2 now\).*about 4 seeds are needed/,
     ],
     'fewer seeds than the baseline': [
       good,
       good.slice(0, 9),
-      /only 9 seeds ran, and the baseline has 10/,
+      /only 9 seeds ran, but the baseline has 10; run at least 10 seeds/,
     ],
     'a noisy measure that looks worse': [
       madeNight('a', 10, (seed) => 10 + 4 * Math.sin(seed)),
       madeNight('b', 10, (seed) => 12 + 4 * Math.sin(seed)),
-      /too few runs to tell a change from chance; about 4\d seeds are needed/,
+      /too few runs to rule out chance; about 4\d seeds are needed/,
     ],
     'a measure that is too noisy to rule out a regression': [
       madeNight('a', 10, (seed) => 10 + 8 * Math.sin(seed)),
       madeNight('b', 10, (seed) => 10 + 8 * Math.sin(seed)),
-      /too few to rule out a regression of 20 %/,
+      /too few runs .* to rule out a regression of 20 %/,
     ],
     'traffic that is no longer rerouted': [
       good,
@@ -215,12 +216,12 @@ describe('the gate', () => {
     'a lower bound': [
       good,
       madeNight('b', 10, () => ({ value: 0, status: 'partial' })),
-      /known in 10 of 10 runs before, and in 0 of 10 now; in 10, part of its window/,
+      /has a value in 10 of 10 runs before, and in 0 of 10 now; part of its window was not observed in 10 runs/,
     ],
     'a measure that only the baseline lacks': [
       madeNight('a', 10, () => null),
       madeNight('b', 10, at(10)),
-      /known in 0 of 10 runs before/,
+      /has a value in 0 of 10 runs before, and in 10 of 10 now/,
     ],
     'a latency of fewer answers': [
       ...[1, 0.2].map((answered) =>
@@ -229,7 +230,7 @@ describe('the gate', () => {
           measures: [{ ...run.measures[0], answered }],
         })),
       ),
-      /100 % of the requests were answered before, and 20 % now/,
+      /latency counts only answered requests, and fewer were answered: 100 % before, 20 % now/,
     ],
     'a text value that the baseline never had': [
       madeNight('a', 10, (seed) => (seed > 4 ? 'fw-a' : 'fw-b')),
@@ -239,12 +240,12 @@ describe('the gate', () => {
     'a new scenario that fails': [
       good,
       [...good, madeRun({ scenario: 'new', outcome: 'fail', checks: holds('fail') })],
-      /the baseline has no run of it/,
+      /failed in 1 of 1 run, and the baseline has no runs of this scenario/,
     ],
     'a scenario that the baseline could not run': [
       { ...setOf(good), notRun: [{ scenario: 'other', variant: [], reason: 'no image' }] },
       [...good, madeRun({ scenario: 'other' })],
-      /could not run this scenario: no image/,
+      /this scenario could not run in the baseline: no image/,
     ],
     'runs that prove nothing': [
       good,

@@ -39,7 +39,7 @@ describe('what changed between two runs', () => {
   it('is said by name, with versions where there are some', () => {
     const after = { ...madeOf, lab: 'other', keepalived: '2.2.9' };
     const { changes, unknown } = whatChanged(madeOf, after);
-    assert.deepEqual(changes.map(changeText), ['lab', 'keepalived 2.2.7 → 2.2.9']);
+    assert.deepEqual(changes.map(changeText), ['lab file', 'keepalived 2.2.7 → 2.2.9']);
     assert.deepEqual(unknown, []);
   });
 
@@ -51,7 +51,7 @@ describe('what changed between two runs', () => {
 
   it('knows a daemon that is new from one that was not said', () => {
     const { frr, ...without } = madeOf;
-    assert.deepEqual(whatChanged(without, madeOf).changes.map(changeText), [`frr ${frr} is new`]);
+    assert.deepEqual(whatChanged(without, madeOf).changes.map(changeText), [`frr ${frr} (added)`]);
     const { keepalived: _, ...none } = without;
     assert.deepEqual(whatChanged(none, madeOf).changes, []);
     assert.deepEqual(whatChanged(none, madeOf).unknown, ['versions of daemons']);

@@ -26,7 +26,7 @@ const SCENARIOS = {
       'no-master': [0, 0], 'blackout-a[bursts]': [8.4, 1.6], 'blackout-b[bursts]': [181, 9], 'blackout-b[flapping]': [38, 2],
     }, // prettier-ignore
     answer: ([bursts, flaps, deaf]) =>
-      `Both firewalls were master for ${s(deaf)} while site b was deaf, for ${s(flaps)} in flaps, and for ${s(bursts)} in bursts of loss`,
+      `Both firewalls were master for ${s(deaf)} while site B received nothing, for ${s(flaps)} during flapping, and for ${s(bursts)} during burst loss`,
   },
   'stp-silent-cut': {
     about: 'A link of a ring of switches dies without loss of carrier. How long do users wait?',
@@ -51,7 +51,7 @@ const SCENARIOS = {
   'postgres-two-primaries': {
     about: 'Somebody promotes the standby, and the old primary still runs. How many orders are lost?',
     measures: { lost: [1430, 35], 'two-primaries': [58, 0.4] },
-    answer: ([lost]) => `${lost.toFixed(0)} orders that users were told are kept does nobody have in the end`,
+    answer: ([lost]) => `${lost.toFixed(0)} confirmed orders were lost`,
   },
   'floating-ip': {
     about: 'The link on which two nodes hear each other is cut. Is the address active twice?',
@@ -102,8 +102,8 @@ export function madeHistory({ nights = 14, seeds = 2, scenarios = Object.keys(SC
         const outcome = isKilled ? 'unfinished' : isFailing ? 'fail' : 'pass';
         const says = answer(found.map(({ value }) => value));
         const judgement = isFailing
-          ? 'users are served within 20 s: not for 21.9 s'
-          : 'all 4 checks held';
+          ? 'Failed: "users are served within 20 s". Recovered after 21.9 s (limit 20 s).'
+          : 'All 4 checks passed';
         runs.push({
           ...entry,
           ...{ id: `${String(night)}-${name}-${String(seed)}`, scenario: name, about, seed, invokedAt },
@@ -125,7 +125,7 @@ export function madeHistory({ nights = 14, seeds = 2, scenarios = Object.keys(SC
       }
     }
   }
-  const reason = 'the image cluster is not here, and its packages cannot be fetched';
+  const reason = 'the image cluster is missing, and its packages cannot be downloaded';
   const { invokedAt } = runs.at(-1);
   return {
     runs,

@@ -29,13 +29,13 @@ const WAY = 'client-a~sw-a > dci > fw-b~sw-b';
 const rejected = [
   ['flow.way == ¶"client-a~sw-a > dcj > fw-b~sw-b"', /no link 'dcj'/, WAY],
   ['flow.way != ¶"client-a~sw-a>dci>fw-b~sw-b"', /joined by ' > '/, WAY],
-  ['flow.way == ¶"sw-a~client-a > dci > fw-b~sw-b"', /by its name 'client-a~sw-a'/, WAY],
+  ['flow.way == ¶"sw-a~client-a > dci > fw-b~sw-b"', /uses the link name 'client-a~sw-a'/, WAY],
   ['flow.way == ¶"fw-b~sw-b > dci > client-a~sw-a"', /not connected to client-a/, WAY],
   ['flow.way == ¶"client-a~sw-a > dci"', /ends at sw-b/, WAY],
   ['flow.way == ¶dci', /not connected to client-a/, WAY],
   ['flow.way == ¶none', /no link 'none'/, WAY],
   ['flow.way == ¶""', /ends at client-a/, WAY],
-  ['mesh.cut == ¶"fw-b > fw-a; fw-a > fw-b"', /another order/, 'fw-a > fw-b; fw-b > fw-a'],
+  ['mesh.cut == ¶"fw-b > fw-a; fw-a > fw-b"', /different order/, 'fw-a > fw-b; fw-b > fw-a'],
   ['mesh.cut == ¶"fw-a > server; fw-b > server"', /grouping/, 'fw-a, fw-b > server'],
   ['mesh.cut == ¶"fw-a>server"', /spacing/, 'fw-a > server'],
   ['mesh.cut == ¶"fw-a > sever"', /no node 'sever'/, 'fw-a > server'],
@@ -122,7 +122,7 @@ describe('values that a signal can never have', () => {
   for (const [place, text] of Object.entries(places)) {
     it(`checks ${place}`, () => {
       const { message } = problemAtMark(`${head}${text}\n`, 'invalid', options);
-      assert.match(message, /not a possible way|can never be/);
+      assert.match(message, /not a possible path|can never be/);
     });
   }
 });

@@ -351,17 +351,23 @@ describe('scenario/sweep', () => {
   });
 
   const wrong: readonly (readonly [string, RegExp])[] = [
-    ['{ ¶los: [1%] }', /no parameter 'los'/],
+    ['{ ¶los: [1%] }', /cannot sweep the unknown parameter 'los'/],
     ['{ loss: [¶130%] }', /at most 100%/],
-    ['{ loss: ¶10%..50% }', /needs its step/],
-    ['{ loss: ¶[] }', /empty list/],
-    ['{ loss: [¶[1%]] }', /one value/],
-    ['{ loss: ¶true }', /not swept like this/],
-    ['{ loss: ¶{ from: 50%, to: 10%, step: 10% } }', /goes up/],
+    ['{ loss: ¶10%..50% }', /a range of values with units needs a step/],
+    ['{ loss: ¶[] }', /the list of sweep values must not be empty/],
+    ['{ loss: [¶[1%]] }', /expected a single value such as 30%, 5 or fast/],
+    ['{ loss: ¶true }', /invalid sweep values for 'loss'/],
+    [
+      '{ loss: ¶{ from: 50%, to: 10%, step: 10% } }',
+      /invalid range from 50% to 10%: it must ascend with a positive step and have at most 100000 values/,
+    ],
     ['{ loss: { from: 5%, to: 10%, ¶stp: 1% } }', /unknown key 'stp'/],
     ['{ mode: ¶{ from: fast, to: slow, step: 1 } }', /one of fast, slow/],
     ['{ loss: ¶{ from: 1%, to: 5%, step: 1ms } }', /expected a percentage/],
-    ['{ seeds: ¶5..1 }', /no seeds/],
+    [
+      '{ seeds: ¶5..1 }',
+      /invalid seeds '5\.\.1'; expected 1\.\.20, 1,5,9 or 7, with each seed below 2\^53/,
+    ],
     ['{ seeds: ¶9007199254740992 }', /below 2\^53/],
   ];
   for (const [marked, message] of wrong) {

@@ -61,8 +61,8 @@ describe('plan/shipped', () => {
       plan.steps.map(({ describe }) => describe),
       [
         'impair dci (sw-a ↔ sw-b): delay 20ms ±5ms, loss 30% in bursts of 200ms',
-        'black-hole dci (sw-a ↔ sw-b): every frame vanishes, carrier stays',
-        'black-hole dci (sw-a → sw-b): every frame vanishes, carrier stays',
+        'black-hole dci (sw-a ↔ sw-b): all packets dropped, carrier stays up',
+        'black-hole dci (sw-a → sw-b): all packets dropped, carrier stays up',
       ],
     );
     const [check] = plan.checks;

@@ -45,7 +45,7 @@ describe('a slip', () => {
     ['for: 2s', "for: '2,5s'", '7:31', /write 2\.5s$/],
     ['for: 2s', 'for: .5s', '7:30', /write 0\.5s$/],
     ['for: 2s', 'for: “2s”', '7:30', /straight quotes/],
-    ['at: 2s,', 'at: 2s', '7:24', /write a comma/],
+    ['at: 2s,', 'at: 2s', '7:24', /add a comma/],
     ['name: slips', 'name:slips', '1:1', /write name: slips$/],
     ['{ within: 20s, that: [p.ok] }', '[p.ok]', '5:8', /ready: \{.*that: …\}$/],
     ['{ within: 20s, that: [p.ok] }', 'p.ok', '5:8', /ready: \{.*that: …\}$/],
@@ -78,8 +78,8 @@ describe('a slip', () => {
     };
     assert.match(
       describe('1gbit'),
-      /rate 1gbit \(a~b itself has 100mbit: vars\.chaos\.rate in the lab\)$/,
+      /rate 1gbit \(a~b is already limited to 100mbit by vars\.chaos\.rate in the lab\)$/,
     );
-    assert.doesNotMatch(describe('10mbit'), /itself/);
+    assert.doesNotMatch(describe('10mbit'), /already limited/);
   });
 });

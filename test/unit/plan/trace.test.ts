@@ -58,7 +58,7 @@ describe('a trace in a plan', () => {
 
   it('refuses a step that is longer, unless it is said what comes then', () => {
     const { problems } = errorOf(scenario('4s', 'a.csv'), { kinds, files: files(good) });
-    assert.match(problems[0]?.message ?? '', /would be in force for 4s/);
+    assert.match(problems[0]?.message ?? '', /impair would be active for 4s, which is too long/);
     assert.match(problems[0]?.hint ?? '', /at-end: hold/);
     for (const end of ['hold', 'loop']) {
       const trace = `{ file: a.csv, at-end: ${end} }`;

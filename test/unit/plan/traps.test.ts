@@ -7,9 +7,9 @@ const expecting = (check) => `${base}  - { name: it, ${check} }\n`;
 
 describe('what asks for the state that ready established', () => {
   const cases = [
-    ['a recovery from the start of a fault on', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' asks for users-a.ok at deaf.start/],
-    ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: deaf.start, within: 5s'), /asks for/],
-    ['the moment of the fault', expecting('that: users-a.ok, at: deaf.start'), /'that' asks for/],
+    ['a recovery from the start of a fault on', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
+    ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: deaf.start, within: 5s'), /tests .* already makes it true/],
+    ['the moment of the fault', expecting('that: users-a.ok, at: deaf.start'), /'that' tests/],
     ['a fault until all is well', changed('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
     ['a trigger from the start of a fault on', changed('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
   ]; // prettier-ignore

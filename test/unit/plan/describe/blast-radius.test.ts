@@ -40,7 +40,7 @@ function step(id: string, fromS: number, toS: number, ...faults: readonly Planne
   return { id, position, startNs, endNs, active, faults, describe: '' };
 } // prettier-ignore
 
-/** 'a b | c d' for those cut from each other, 'a > b' one way */
+/** 'a b | c d' for those cut off from each other, 'a > b' one way */
 function worst(topology: Topology, ...steps: readonly PlannedStep[]): readonly string[] {
   const found = blastRadius(steps, topology, allKinds).worst;
   if (found === null) return [];
@@ -135,13 +135,13 @@ describe('the blast radius of a plan', () => {
       step('dead', 20, 30, stop),
     ];
     assert.deepEqual(radiusLines(blastRadius(steps, line, allKinds), line), [
-      '2 of 4 links, 4 of their 8 directions; acts in 1 of 5 nodes: c',
+      'faults affect 2 of 4 links (4 of 8 directions) and 1 of 5 nodes: c',
       'sw1~sw2: sw1 → sw2 cut, impaired (bursts, cut); sw2 → sw1 impaired (bursts)',
       'sw2~c (sw2 ↔ c): cut (dead)',
       'at most 2 steps at once: bursts, cut',
-      'at worst, in dead:',
-      '  a, sw1, sw2, b | c: cut from each other',
-      'control path: none of these wires; chaos speaks with the lab through a pipe',
+      'worst case, during dead:',
+      '  a, sw1, sw2, b | c: cut off from each other',
+      'faults cannot cut chaos off from the lab: its control path is a pipe, not a link',
     ]);
     assert.deepEqual(radiusLines(blastRadius([], line, allKinds), line), []);
   }); // prettier-ignore

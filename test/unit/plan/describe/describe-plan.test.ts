@@ -11,24 +11,24 @@ describe('plan/describe-plan', () => {
 lab       two-sites: 6 nodes, 6 links (lab.clab.yml)
 params    loss=30% advert=1s n=3 mode=fast
 watch     gw (vrrp), users-a (udp)
-ready     t = 0 when this has held for 5s, within 1m: gw.masters == 1, users-a.ok
+ready     t = 0 when this is true for 5s (timeout 1m): gw.masters == 1, users-a.ok
 timeline  +20s .. +5m20s    bursts    impair dci (sw-a ↔ sw-b): delay 20000000 loss 0.3
-                                      a round trip over dci: +40ms, 51% unanswered
+                                      round trip over dci: +40ms, 51% lost
           +5m40s .. +6m40s  flapping  black-hole dci (sw-a ↔ sw-b): every frame vanishes
-                                      flapping: 10 times 2s on, 4s off
-                                      a round trip over dci: never answered
+                                      flapping: 10 times, 2s on, 4s off
+                                      round trip over dci: 100% lost
           +7m10s .. +7m55s  deaf      black-hole dci (sw-a → sw-b): every frame vanishes
-                                      a round trip over dci: never answered (hit one way only)
-radius    1 of 6 links, 2 of their 12 directions
+                                      round trip over dci: 100% lost (only one direction is affected)
+impact    faults affect 1 of 6 links (2 of 12 directions)
           dci: sw-a → sw-b cut, impaired (bursts, flapping, deaf); sw-b → sw-a cut, impaired (bursts, flapping)
-          at worst, in flapping:
-            sw-a, fw-a, client-a, server | sw-b, fw-b: cut from each other
-          control path: none of these wires; chaos speaks with the lab through a pipe
-recovery  until this has held for 5s, at most 1m30s: gw.masters == 1, users-a.ok
+          worst case, during flapping:
+            sw-a, fw-a, client-a, server | sw-b, fw-b: cut off from each other
+          faults cannot cut chaos off from the lab: its control path is a pipe, not a link
+recovery  until this is true for 5s (timeout 1m30s): gw.masters == 1, users-a.ok
 settled   gw.masters == 1, users-a.ok
 measure   dual-master: time of gw.masters > 1, during bursts, flapping, deaf
-expect    one master: always gw.masters <= 1, during bursts + 10s but for at most 4s at a time
-time      lab time at most 9m25s after ready, and at most 1m before
+expect    one master: always gw.masters <= 1, during bursts + 10s (may be false for 4s at a time)
+time      at most 1m of lab time until ready, then at most 9m25s
 `,
     );
   });
@@ -54,9 +54,9 @@ wall-limit: 10m
       ),
       kinds,
     );
-    assert.match(text, /users-a\.ok within 5s of deaf\.end and for 2s/);
-    assert.match(text, /never gw\.masters == 0, during run \(known: upstream\)/);
+    assert.match(text, /users-a\.ok within 5s of deaf\.end, and stays true for 2s/);
+    assert.match(text, /never gw\.masters == 0, during run \(expected failure: upstream\)/);
     assert.match(text, /users-a\.ok at bursts\.start - 5s/);
-    assert.match(text, /stopped after 10m of wall time/);
+    assert.match(text, /stopped after 10m of real time/);
   });
 });

@@ -40,8 +40,8 @@ describe('the command line of an act', () => {
   }
 
   for (const [written, says] of [
-    ['[sh, -c, \'test "$HOME" = x\']', /no parameter '\$HOME'/],
-    ["['']", /the program has no name/],
+    ['[sh, -c, \'test "$HOME" = x\']', /unknown parameter '\$HOME'/],
+    ["['']", /the program name must not be empty/],
   ] as const) {
     it(`is refused as that of a fault: ${written}`, () => {
       assert.throws(

@@ -16,7 +16,7 @@ describe('plan: acts', () => {
     }); // prettier-ignore
     assert.deepEqual([step.startNs, step.endNs, step.ends], [20e9, 30e9, { type: 'act' }]);
     assert.deepEqual([step.faults, step.active], [[], []]);
-    assert.match(step.describe, /act as fw-a: systemctl stop vrrp, expecting 3/);
+    assert.match(step.describe, /run on fw-a: systemctl stop vrrp, expecting exit code 3/);
   });
 
   it('are followed by what follows their end', () => {
@@ -46,11 +46,11 @@ describe('plan: guards', () => {
     const text = guarded.replace('always: gw.masters <= 1', 'never: guard.bursts').replace(/, budget:.*$/m, ' }');
     assert.equal(plan(text).checks[0]?.text, 'guard.bursts');
     const unknown = text.replace('guard.bursts', 'guard.flapping');
-    assert.match(errorOf(unknown).problems[0]?.message ?? '', /no signal 'guard.flapping'/);
+    assert.match(errorOf(unknown).problems[0]?.message ?? '', /unknown signal 'guard\.flapping'/);
   }); // prettier-ignore
 
   it('have names of their own', () => {
     const twice = guarded.replace('for: 45s', 'for: 45s, guard: { name: bursts, when: gw.masters > 1, then: heal }');
-    assert.match(errorOf(twice).problems[0]?.message ?? '', /two guards are called 'bursts'/);
+    assert.match(errorOf(twice).problems[0]?.message ?? '', /duplicate guard name 'bursts'/);
   }); // prettier-ignore
 });

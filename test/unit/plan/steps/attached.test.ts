@@ -78,11 +78,11 @@ describe('a plan for a lab that runs already', () => {
     for (const [fault, why] of [
       [
         'carrier-loss: { link: a~b }',
-        /carrier-loss takes the carrier of a node from outside.*admin-down/,
+        /carrier-loss is not supported: .*remove the carrier from outside a node.*admin-down/,
       ],
       [
         "storm: { end: 'a:eth1', direction: out, of: broadcast, rate: 100/s }",
-        /storm puts frames on the wire/,
+        /storm is not supported: chaos cannot inject packets/,
       ],
       [
         'rogue-vrrp: { link: a~b, toward: b, group: 51, source: 10.0.0.9, addresses: 10.0.0.1 }',
@@ -102,19 +102,25 @@ describe('a plan for a lab that runs already', () => {
   it('keeps a root qdisc of somebody else: what needs another is refused, what does not is not', () => {
     assert.equal(
       refusalOf('impair: { link: a~b, toward: a, delay: 20ms }'),
-      "step 'one': in lab 'pair', impair needs a queueing discipline where a~b leaves b:eth1: b:eth1 has a root qdisc of its own (htb 1:), which is kept",
+      "step 'one': in lab 'pair', impair needs a qdisc on b:eth1 (link a~b): b:eth1 has a root qdisc of its own (htb 1:), which is kept",
     );
     assert.equal(refusalOf('impair: { link: a~b, toward: a, loss: 20% }'), '');
   });
 
   it('refuses links that are not what the file says', () => {
-    assert.match(refusalOf('black-hole: { link: a~sw }'), /acts on a~sw: sw is no container/);
+    assert.match(
+      refusalOf('black-hole: { link: a~sw }'),
+      /cannot be applied to link a~sw: sw is no container/,
+    );
   });
 
   it('says what it cannot give', () => {
     const text = describePlan(planOf('black-hole: { link: a~b }'));
-    assert.match(text, /^attached {2}lab pair runs already: nothing is deployed or destroyed/mu);
-    assert.match(text, /a:eth2, sw:eth1: no fault there: sw is no container of the lab/);
-    assert.match(text, /b:eth1: no delay, jitter or rate there/);
+    assert.match(
+      text,
+      /^attached {2}lab pair is already running: chaos does not deploy or destroy it/mu,
+    );
+    assert.match(text, /a:eth2, sw:eth1: faults are not supported: sw is no container of the lab/);
+    assert.match(text, /b:eth1: delay, jitter and rate are not supported/);
   });
 });

@@ -41,8 +41,8 @@ describe('faults that are in force at one moment', () => {
     );
     assert.equal(
       problem?.message,
-      "steps 'one' (s.yml:5:11), 'two' (s.yml:6:11) and 'three' cannot be in force together: " +
-        'at most 4 classes of frames can be impaired on one direction of a link at a time',
+      "steps 'one' (s.yml:5:11), 'two' (s.yml:6:11) and 'three' cannot be active at the same time: " +
+        'at most 4 traffic classes can be impaired in one direction of a link at a time',
     );
     assert.deepEqual([problem.position.line, more], [8, []]);
   });
@@ -67,7 +67,10 @@ describe('faults that are in force at one moment', () => {
       ...steps,
       `id: last, at: 1500ms, for: 5s, ${late('bfd', 'bgp', 'tcp')}`,
     );
-    assert.match(problem?.message ?? '', /^steps 'last' .* and 's2' cannot be in force together/);
+    assert.match(
+      problem?.message ?? '',
+      /^steps 'last' .* and 's2' cannot be active at the same time/,
+    );
   });
 
   it('says each of several things that do not go together', () => {

@@ -98,6 +98,6 @@ describe('plan: steps that only the run can time', () => {
         );
     assert.doesNotThrow(() => plan(model(triggered)));
     const beside = model(triggered).replace('after: bursts + 20s', 'at: 20s');
-    assert.match(errorOf(beside).problems[0]?.message ?? '', /cannot be in force together/);
+    assert.match(errorOf(beside).problems[0]?.message ?? '', /cannot be active at the same time/);
   });
 });

@@ -69,8 +69,8 @@ describe('plan/target', () => {
   });
 
   for (const [written, kind, message] of [
-    ['link: dci', 'node-pause', /'node-pause' acts on nodes/],
-    ['{}', 'node-pause', /does not say where it acts/],
+    ['link: dci', 'node-pause', /'node-pause' is a node fault and does not take 'link'/],
+    ['{}', 'node-pause', /'node-pause' has no target/],
     ['node: fw-c', 'node-pause', /no node or group 'fw-c'/],
     ['node: fw-c', 'black-hole', /no node or group 'fw-c'/],
     ['node: fw-a, link: dci', 'black-hole', /'black-hole' has both 'node' and 'link'/],

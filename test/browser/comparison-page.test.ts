@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { Browser } from 'playwright-core';
+import { bundlePage } from '../../scripts/bundle-page.mjs';
+import { compareRuns } from '../../src/history/compare.ts';
+import { comparisonHtml } from '../../src/history/comparison-page/comparison-html.ts';
+import type { RunEntry } from '../../src/history/run-entry.ts';
+import { madeHistory } from '../unit/history/made-history.ts';
+import { startChromium } from './chromium.ts';
+import { overflowingElements } from './overflowing-elements.ts';
+
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+
+describe('the comparison page in a browser', function () {
+  this.timeout(60_000);
+  let browser: Browser | undefined;
+  let html: string;
+
+  before(async function () {
+    browser = await startChromium();
+    if (browser === undefined) {
+      console.log('      skipped: /usr/bin/chromium is not installed (apt-get install chromium)');
+      this.skip();
+    }
+    const { runs } = madeHistory();
+    const batchOf = (day: string): RunEntry[] =>
+      runs.filter(({ invokedAt }) => invokedAt.startsWith(day));
+    html = comparisonHtml({
+      comparison: compareRuns(batchOf('2026-12-10'), batchOf('2026-12-21'), { tolerance: 0.1 }),
+      before: { name: 'reports@2026-12-10', path: '' },
+      after: { name: 'reports@last', path: '' },
+      style: (await bundlePage('src/history/comparison-page/page')).style,
+    });
+  });
+
+  after(async () => {
+    await browser?.close();
+  });
+
+  for (const width of [400, 1280]) {
+    it(`has no axe violation and cuts nothing off at ${String(width)} px`, async () => {
+      const page = await browser.newPage({ viewport: { width, height: 900 } });
+      await page.setContent(html.replaceAll('<details>', '<details open>'));
+      assert.match(
+        await page.locator('h1').innerText(),
+        /^2 regressions and 1 other change in 7 scenarios/,
+      );
+      assert.deepEqual(await overflowingElements(page), []);
+      const { violations } = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
+      assert.deepEqual(
+        violations.map(({ id }) => id),
+        [],
+      );
+      await page.close();
+    });
+  }
+});

@@ -1,0 +1,16 @@
+import type { Page } from 'playwright-core';
+
+/** The start tags of the visible elements that reach beyond the window, or that the user would have to scroll sideways. */
+export function overflowingElements(page: Page): Promise<string[]> {
+  return page.locator('html, body *').evaluateAll((elements) =>
+    elements
+      .filter((element) => {
+        const { left, right, width } = element.getBoundingClientRect();
+        const isOutside = left < 0 || right > document.documentElement.clientWidth;
+        const scrolls =
+          element.matches('html, .scroll') && element.scrollWidth > element.clientWidth;
+        return width > 0 && (isOutside || scrolls);
+      })
+      .map(({ outerHTML }) => outerHTML.slice(0, outerHTML.indexOf('>') + 1)),
+  );
+}

@@ -1,0 +1,173 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { compareRuns } from '../../../src/history/compare.ts';
+import { gateOf, type Gate } from '../../../src/history/gate.ts';
+import { openMetrics } from '../../../src/history/open-metrics.ts';
+import { packHistory } from '../../../src/history/packed.ts';
+import { runEntry, type EntryCheck, type RunEntry } from '../../../src/history/run-entry.ts';
+import { renderReports } from '../../../src/report/render-reports.ts';
+import { appendLines, HISTORY_FILE, linesOfRun } from '../../../src/runner/history-file.ts';
+import { readHistory } from '../../../src/runner/read-history.ts';
+import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
+import { madeRun } from './made-runs.ts';
+
+type Outcome = EntryCheck['outcome'];
+const OUTCOMES: readonly Outcome[] = ['pass', 'fail', 'inconclusive', 'known'];
+const options = { tolerance: 0.1 };
+
+function check(name: string, outcome: Outcome = 'pass', ...formerly: string[]): EntryCheck {
+  return { name, outcome, ...(formerly.length > 0 && { formerly }) };
+}
+
+function runOn(
+  day: number,
+  checks: readonly EntryCheck[],
+  change: Partial<RunEntry> = {},
+): RunEntry {
+  const at = `2026-12-${String(day)}T02:00:00.000Z`;
+  const outcome = checks.some((one) => one.outcome === 'fail') ? 'fail' : 'pass';
+  return madeRun({ night: String(day), invokedAt: at, startedAt: at, outcome, checks, ...change });
+}
+
+function gate(before: readonly RunEntry[], after: readonly RunEntry[]): Gate {
+  const rest = { notRun: [], unreadable: [] };
+  return gateOf({ runs: before, ...rest }, { runs: after, ...rest }, options);
+}
+
+describe('renamed checks', () => {
+  const old = runOn(10, [check('old')]);
+  const renamed = runOn(11, [check('new', 'pass', 'old')]);
+
+  it('are missing evidence without formerly', () => {
+    assert.equal(gate([old], [runOn(11, [check('new')])]).outcome, 'unknown');
+  });
+
+  it('are compared under the name that the second side uses', () => {
+    for (const [before, after, name] of [
+      [old, renamed, 'new'],
+      [renamed, old, 'old'],
+    ] as const) {
+      const [{ checks, missing }] = compareRuns([before], [after], options).scenarios;
+      assert.deepEqual(
+        checks.map((one) => [one.name, one.before.held, one.after.held]),
+        [[name, 1, 1]],
+      );
+      assert.deepEqual(missing, []);
+    }
+  });
+
+  it('get exactly the gate result of a check that always had its last name', () => {
+    const names = (last: string): string[][] =>
+      Array.from({ length: 4 }, (_, i) => [i & 1 ? 'new' : 'old', i & 2 ? 'new' : 'old', last]);
+    const outcomes = OUTCOMES.flatMap((a) =>
+      OUTCOMES.flatMap((b) => OUTCOMES.map((c) => [a, b, c])),
+    );
+    for (const naming of [...names('new'), ...names('old')]) {
+      for (const results of outcomes) {
+        const gateWith = (used: readonly string[]): Gate => {
+          const runs = used.map((name, i) =>
+            runOn(10 + i, [check(name, results[i], ...(name === 'new' ? ['old'] : []))]),
+          );
+          return gate(runs.slice(0, 2), runs.slice(2));
+        };
+        assert.deepEqual(gateWith(naming), gateWith(naming.map(() => naming[2])));
+      }
+    }
+  });
+
+  it('are followed through two renames, back to the batch in which they passed', () => {
+    const between = runOn(11, [check('new', 'fail', 'old')]);
+    const { outcome, worse } = gate([old, between], [runOn(12, [check('newest', 'fail', 'new')])]);
+    assert.deepEqual([outcome, worse.map(({ what }) => what)], ['worse', ['newest']]);
+  });
+
+  it('do not pass the gate if the two names were separate checks', () => {
+    const both = runOn(10, [check('old'), check('new')]);
+    const { outcome, unknown } = gate([both], [renamed]);
+    assert.equal(outcome, 'unknown');
+    assert.match(unknown[0].why, /'old' and 'new' one check, but some runs have them as separate/);
+  });
+
+  it('do not pass the gate if two checks were merged', () => {
+    const two = runOn(10, [check('a', 'fail'), check('b')]);
+    assert.equal(gate([two], [runOn(11, [check('c', 'fail', 'a', 'b')])]).outcome, 'unknown');
+  });
+
+  it('do not pass the gate if the old name is reused for another check', () => {
+    const failing = runOn(11, [check('new', 'fail', 'old')]);
+    const reused = runOn(12, [check('new', 'fail'), check('old')]);
+    assert.equal(gate([old, failing], [reused]).outcome, 'unknown');
+  });
+
+  it('do not affect other scenarios', () => {
+    const other = { scenario: 'other' };
+    const before = [old, runOn(10, [check('old')], other)];
+    const { unknown } = gate(before, [renamed, runOn(11, [check('new')], other)]);
+    assert.deepEqual(
+      unknown.map(({ scenario, what }) => [scenario, what]),
+      [['other', 'old']],
+    );
+  });
+
+  it('do not turn identical runs into two samples', () => {
+    const same = [old, renamed].map((run) => ({ ...run, digest: 'same' }));
+    const [{ checks }] = compareRuns(same, [runOn(12, renamed.checks)], options).scenarios;
+    assert.equal(checks[0].before.held, 1);
+  });
+
+  it('have one name in the metrics', () => {
+    const text = openMetrics({ runs: [runOn(10, [check('old', 'fail')], { seed: 2 }), renamed] });
+    assert.match(text, /check="new",outcome="fail"\} 1/);
+    assert.doesNotMatch(text, /check="old"/);
+  });
+
+  it('carry their former names from the plan through the report into the history', () => {
+    const source = flakyWanRun(1);
+    const checks = source.run.plan.checks.map((one, i) => ({
+      ...one,
+      formerly: [`old ${String(i)}`],
+    }));
+    const run = { ...source.run, plan: { ...source.run.plan, checks } };
+    const entry = runEntry(renderReports({ ...source, run }).report, '', null);
+    assert.deepEqual(entry.checks.find(({ name }) => name === checks[0].name)?.formerly, ['old 0']);
+  });
+
+  it('match a history file that was written before the rename', () => {
+    const directory = mkdtempSync(join(tmpdir(), 'chaos-renamed-'));
+    try {
+      writeFileSync(join(directory, HISTORY_FILE), OLD_HISTORY);
+      const failing = runOn(11, [check('settled'), check('new', 'fail', 'old')]);
+      appendLines(directory, linesOfRun({ run: failing, stamp: '' }, new Set()));
+      const [before, after] = readHistory(directory);
+      assert.deepEqual(after.checks, failing.checks);
+      const { worse, unknown } = gate([before], [after]);
+      assert.deepEqual([worse.map(({ what }) => what), unknown], [['new'], []]);
+    } finally {
+      rmSync(directory, { recursive: true });
+    }
+  });
+});
+
+describe('a reworded scenario', () => {
+  it('passes the gate and stays one row of the dashboard', () => {
+    const measures = [{ name: 'outage', unit: 's', value: 1, better: 'neither' as const }];
+    const runs = [10, 11].map((day) => {
+      const text = `wording ${String(day)}`;
+      const texts = { about: text, answer: text, reason: text, plan: text };
+      return runOn(day, [check('a')], { ...texts, measures, madeOf: { scenario: text } });
+    });
+    assert.equal(gate([runs[0]], [runs[1]]).outcome, 'nothing-worse');
+    assert.deepEqual(
+      packHistory({ runs }).rows.map(({ about, measures }) => [about, measures.length]),
+      [['wording 11', 1]],
+    );
+  });
+});
+
+/** In the format of the releases that had no `formerly`. */
+const OLD_HISTORY = `\
+{"version":1,"id":"k","kind":{"scenario":"flaky-wan","about":"","variant":[],"clock":"warp","madeOf":{},"checks":["old","settled"],"measures":[]}}
+{"version":1,"stamp":"report.json 1 1 2","kind":"k","run":{"id":"a","directory":"a","report":"report.html","seed":1,"digest":"a","startedAt":"2026-12-10T02:00:00.000Z","invokedAt":"2026-12-10T02:00:00.000Z","durationMs":1,"wallMs":1,"outcome":"pass","reason":"","isAsAsked":true,"outcomes":["pass","pass"],"values":[]}}
+`;

@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { engineFileText } from '../../../src/record/engine-file.ts';
+import type { RunFile } from '../../../src/record/run-file.ts';
+import { base, plan, problemAtMark } from './fixture.ts';
+
+function withChecks(...entries: string[]): string {
+  return base + entries.map((entry) => `  - { always: users-a.ok, ${entry} }\n`).join('');
+}
+
+function formerNames(...entries: string[]): unknown[] {
+  const [, ...checks] = plan(withChecks(...entries)).checks;
+  return checks.map(({ name, formerly }) => [name, formerly]);
+}
+
+describe('formerly', () => {
+  it('takes one name or a list', () => {
+    assert.deepEqual(formerNames('name: a, formerly: x', 'name: b, formerly: [y, z]'), [
+      ['a', ['x']],
+      ['b', ['y', 'z']],
+    ]);
+  });
+
+  it('is absent from the plan of a check that was not renamed', () => {
+    assert.ok(!('formerly' in plan(base).checks[0]));
+  });
+
+  it('adds the step to the former name of a check for each step', () => {
+    assert.deepEqual(formerNames('name: a, formerly: x, during: each step'), [
+      ['a[bursts]', ['x[bursts]']],
+      ['a[flapping]', ['x[flapping]']],
+      ['a[deaf]', ['x[deaf]']],
+    ]);
+  });
+
+  it('matches the numbered name of the second of two unnamed checks', () => {
+    const old = plan(withChecks('during: each step', 'during: each step')).checks.slice(4);
+    const renamed = plan(
+      withChecks(
+        'during: each step',
+        'name: a, formerly: always users-a.ok (2), during: each step',
+      ),
+    ).checks.slice(4);
+    assert.equal(old[0].name, 'always users-a.ok[bursts] (2)');
+    for (const [i, { name }] of old.entries()) assert.ok(renamed[i].formerly.includes(name), name);
+  });
+
+  it('does not change what the engine reads', () => {
+    const [plain, renamed] = ['name: a', 'name: a, formerly: x'].map((entry) =>
+      engineFileText({ plan: plan(withChecks(entry)) } as RunFile),
+    );
+    assert.equal(renamed, plain);
+  });
+
+  const rejected: readonly (readonly [string, string[], RegExp])[] = [
+    ['the name of another check', ['name: a, formerly: ¶one master'], /name of another check/],
+    [
+      'the name of an unnamed check',
+      ['name: a, formerly: ¶always users-a.ok', 'during: run'],
+      /name of another check/,
+    ],
+    [
+      'the name of a check that is left out',
+      ['name: a, formerly: ¶b', 'name: b, only: $n > 5'],
+      /name of another check/,
+    ],
+    [
+      'the name of another check for one step',
+      ['name: a, formerly: ¶"b[deaf]"', 'name: b, during: each step'],
+      /name of another check/,
+    ],
+    ['its own name', ['name: a, formerly: [x, ¶a]'], /current name of this check/],
+    [
+      'a name that another check claims',
+      ['name: a, formerly: x', 'name: b, formerly: [y, ¶x]'],
+      /'x' is listed twice/,
+    ],
+    [
+      'a name that another check claims for one step',
+      ['name: a, formerly: "x[deaf]"', 'name: b, formerly: ¶x, during: each step'],
+      /'x\[deaf\]' is listed twice/,
+    ],
+    ['the name of a built-in check', ['name: a, formerly: ¶settled'], /built-in check/],
+  ];
+  for (const [title, entries, message] of rejected) {
+    it(`rejects ${title}, with the position`, () => {
+      assert.match(problemAtMark(withChecks(...entries)).message, message);
+    });
+  }
+});
