@@ -69,7 +69,7 @@ function unknownName(
       : names.length === 0
         ? `it has no ${what}s`
         : `available ${what}s: ${names.map((one) => `'${one}'`).join(', ')}`;
-  return new ChaosError('not-found', `the scenario has no ${what} '${name}': ${hint}`, { hint });
+  return new ChaosError('not-found', `the scenario has no ${what} '${name}'; ${hint}`, { hint });
 }
 
 /** What is not known is no figure: compared with a limit, null is below it. */

@@ -77,7 +77,7 @@ recovery: 1s
   const usageErrors: readonly (readonly [readonly string[], RegExp])[] = [
     [['rnu'], /unknown command: rnu\n {2}hint: did you mean run\?/],
     [['--verson'], /unknown option --verson/],
-    [['lab', 'upp'], /unknown command of "chaos lab": upp\n {2}hint: did you mean up\?/],
+    [['lab', 'upp'], /unknown "chaos lab" command: upp\n {2}hint: did you mean up\?/],
     [['lab'], /Usage: chaos lab COMMAND/],
     [['run'], /FILE is missing/],
     [['run', 'x.yml', '--sede', '1'], /unknown option --sede\n {2}hint: did you mean --seed\?/],
@@ -89,12 +89,12 @@ recovery: 1s
     [['lab', 'exec', 'a'], /no command/],
     [['lab', 'down', 'no-such-lab'], /no lab named no-such-lab is running/],
     [['completion', 'tcsh'], /"tcsh" is not one of bash, zsh, fish/],
-    [['kernel', 'build', '--jobs', 'many'], /--jobs: a number/],
+    [['kernel', 'build', '--jobs', 'many'], /--jobs: expected a number/],
     [['plan', 'a.yml', 'b.yml'], /unexpected argument: b\.yml/],
     [['run', 'x.yml', '--driver', 'containerlb'], /hint: did you mean containerlab\?/],
     [['run', 'x.yml', '--tag'], /--tag needs a value/],
-    [['run', '/dev/zero'], /the scenario \/dev\/zero is a device, and no file/],
-    [['init', '/dev/null'], /\/dev\/null is a file, and no directory/],
+    [['run', '/dev/zero'], /the scenario \/dev\/zero is a device, not a regular file/],
+    [['init', '/dev/null'], /\/dev\/null is a file, not a directory/],
     [['list'], /WHAT is missing: faults, observers/],
   ];
   for (const [argv, message] of usageErrors) {

@@ -60,7 +60,7 @@ describe('chaos compare, gate and metrics', () => {
   it('compare the last night with the one before', async () => {
     const { code, stdout } = await chaos('compare', 'reports');
     assert.equal(code, 0);
-    assert.match(stdout, /^1 figure moved: 1 worse/);
+    assert.match(stdout, /^1 regression in 1 scenario/);
     assert.match(stdout, /✗ <b>two +5.55 s +9.55 s +\+4 s/);
     const { stdout: json } = await chaos(
       'compare',
@@ -124,7 +124,7 @@ describe('chaos compare, gate and metrics', () => {
       assert.equal((await inProject('run', 'x.yml')).code, 64);
       const { code, stdout } = await gate();
       assert.equal(code, 2);
-      assert.match(stdout, /flaky-wan: scenario\n +it could not run: .*gone.clab.yml/);
+      assert.match(stdout, /flaky-wan: scenario\n +the scenario could not run: .*gone.clab.yml/);
       assert.match((await inProject('compare', 'reports')).stdout, /results are missing/);
     });
 

@@ -36,7 +36,7 @@ describe('commands that are given an exported run', () => {
     writeFileSync(join(path(), 'cut.tgz'), whole.subarray(0, -20));
     writeFileSync(join(path(), 'notes.txt'), 'hello');
     for (const [file, message] of [
-      ['cut.tgz', /The archive cut.tgz is truncated/],
+      ['cut.tgz', /the archive cut.tgz is truncated/],
       ['my bug.tgz', /is damaged: it has no program\/dist\/cli\/main.js/],
       ['notes.txt', /neither a run directory nor an exported run/],
     ] as const) {

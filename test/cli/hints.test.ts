@@ -32,7 +32,7 @@ describe('hints for new users', () => {
     [['lab', 'up', '-t', 'a.yml'], 'give the file without -t'],
     [['lab', 'down', '--topo', 'a.yml'], "give the lab's name"],
     [['lab', 'shell', '-t', 'a.yml', 'r1'], '--lab NAME'],
-    [['images', 'inspect'], 'there are: build'],
+    [['images', 'inspect'], 'available commands: build'],
   ]) {
     it(`chaos ${argv.join(' ')}: ${hint}`, async () => {
       const stderr = await errorOf(...argv);

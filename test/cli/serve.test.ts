@@ -230,7 +230,7 @@ describe('chaos serve', function () {
     await refused([runs, '--port', 'x'], 64, /--port: "x" is not a valid port/);
     if (process.geteuid?.() === 0) return;
     chmodSync(runs, 0);
-    await refused([runs], 64, /is not permitted to this user/).finally(() => {
+    await refused([runs], 64, /is not accessible: permission denied/).finally(() => {
       chmodSync(runs, 0o755);
     });
   });

@@ -50,7 +50,7 @@ topology:
       directory.path(),
     );
     assert.equal(code, 64);
-    assert.match(stderr, /^swept\.yml:\d+:\d+: it has no length/m);
+    assert.match(stderr, /^swept\.yml:\d+:\d+: the duration is zero/m);
     assert.match(stderr, /^seeds\.yml:\d+:\d+: .*too many seeds/m);
   });
 

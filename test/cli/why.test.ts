@@ -22,13 +22,16 @@ describe('chaos why', () => {
   }
 
   it('wants a check that failed', async () => {
-    assert.match(await refusal([]), /3 checks failed: name one\n.*"the tree never loops"/);
+    assert.match(
+      await refusal([]),
+      /3 checks failed: name the check to explain\n.*"the tree never loops"/,
+    );
     assert.match(await refusal(['the tree nevr loops']), /did you mean "the tree never loops"\?/);
-    assert.match(await refusal(['settled']), /"settled" held in this run/);
+    assert.match(await refusal(['settled']), /"settled" passed in this run/);
   });
 
   it('wants enough tries to prove anything', async () => {
-    assert.match(await refusal([failed, '--tries', '2']), /--tries: at least 3/);
+    assert.match(await refusal([failed, '--tries', '2']), /--tries: must be at least 3/);
   });
 
   it('refuses runs that cannot be made again', async () => {

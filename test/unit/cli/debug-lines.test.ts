@@ -39,7 +39,7 @@ describe('the messages of chaos debug', () => {
       '  stored  {"t":2000000000,"type":"ready"}',
       '  replay  (no more events)',
       '  The build has changed since the stored run:',
-      '  kernel: k0, now k1',
+      '  kernel: was k0, now k1',
     ]);
   });
 

@@ -19,16 +19,16 @@ describe('an error that is said', () => {
     [fileError('ENOSPC', '/x/report.html'), EXIT.cannotRunHere, 'no space left: /x/report.html'],
     // of a file that is open the kernel does not say the name
     [fileError('ENOSPC'), EXIT.cannotRunHere, 'no space left'],
-    [fileError('EDQUOT'), EXIT.cannotRunHere, 'the quota is used up'],
+    [fileError('EDQUOT'), EXIT.cannotRunHere, 'disk quota exceeded'],
     [fileError('ENOENT', '/x'), EXIT.usage, '/x does not exist'],
-    [fileError('ENAMETOOLONG', '/x'), EXIT.usage, '/x has too long a name'],
-    [fileError('EROFS', '/x'), EXIT.cannotRunHere, '/x is on a file system that is read-only'],
-    [fileError('ELOOP', '/x'), EXIT.usage, '/x is a symbolic link that goes round in a circle'],
+    [fileError('ENAMETOOLONG', '/x'), EXIT.usage, '/x has a name that is too long'],
+    [fileError('EROFS', '/x'), EXIT.cannotRunHere, '/x is on a read-only file system'],
+    [fileError('ELOOP', '/x'), EXIT.usage, '/x is a symbolic link loop'],
     [fileError('EISDIR'), EXIT.usage, 'a file is a directory'],
     [
       fileError('EIO'),
       EXIT.cannotRunHere,
-      'a file is damaged: the disk or the file server gave an error',
+      'a file is not accessible: the disk or file server reported an I/O error',
     ],
   ];
   for (const [error, code, text] of cases) {

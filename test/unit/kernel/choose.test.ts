@@ -39,9 +39,9 @@ describe('chooseKernel', () => {
       'there is none',
       {},
       { embedded: undefined },
-      /no embedded kernel \(chaos kernel build .*once/,
+      /no embedded kernel is installed \(.*chaos kernel build once/,
     ],
-    ['it has no warp clock', {}, { embedded: packaged }, /no warp clock \(chaos kernel build/],
+    ['it has no warp clock', {}, { embedded: packaged }, /no warp clock \(.*chaos kernel build/],
     [
       'its memory has no place',
       {},

@@ -57,7 +57,7 @@ describe('finding the kernel source with apt', () => {
   });
 
   it('still verifies the signature of a snapshot', async () => {
-    await assert.rejects(find({ CHAOS_DEBIAN_MIRROR: snapshotUrl }), { hint: /new keys/ });
+    await assert.rejects(find({ CHAOS_DEBIAN_MIRROR: snapshotUrl }), { hint: /new signing keys/ });
   });
 
   it('rejects an ordinary mirror that has expired', async () => {

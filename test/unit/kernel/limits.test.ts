@@ -20,10 +20,10 @@ describe('shortages', () => {
 
   const cases = [
     [{ addressSpaceMb: 1953.1 }, /needs 2112 MB of address space, but ulimit -v allows only 1953 MB/, /^ulimit -v 2162688 .*--as=2214592512/],
-    [{ fileMb: 1000 }, /file of 2048 MB .*ulimit -f allows 1000 MB/, /^ulimit -f unlimited/],
+    [{ fileMb: 1000 }, /2048 MB file .*ulimit -f allows only 1000 MB/, /^ulimit -f unlimited/],
     [{ openFiles: 100 }, /164 open files, but ulimit -Hn allows only 100/, /^ulimit -n 164/],
     [{ processes: 5 }, /32 processes, but ulimit -u allows only 5 more/, /^ulimit -u unlimited/],
-    [{ groupProcesses: 31 }, /pids\.max .* leaves 31/, /TasksMax/],
+    [{ groupProcesses: 31 }, /pids\.max allows only 31 more/, /TasksMax/],
     [{ groupMemoryMb: 511 }, /512 MB of memory, .*cgroup.* 511 MB/, /--memory/],
     [{ machineMemoryMb: 100 }, /512 MB of memory, but only 100 MB is available/, /--jobs/],
   ]; // prettier-ignore

@@ -19,7 +19,7 @@ describe('the changed inputs of two runs', () => {
     });
     for (const [path, content] of Object.entries(files)) writeFileSync(join(lab, path), content);
     const topology = { file: join(lab, 'lab.clab.yml'), nodes, links: [] };
-    const plan = { file: 'run.yml', topology, params };
+    const plan = { file: 'run.yml', topology, params, checks: [] };
     const facts = {
       id: name,
       plan,

@@ -116,7 +116,7 @@ describe('a compressed log', () => {
     const part = gzipSync(Buffer.alloc(30e6));
     writeFileSync(at('events.ndjson.gz'), Buffer.concat(Array.from({ length: 10 }, () => part)));
     const { damage } = readEventsFile(at('events.ndjson.gz'));
-    assert.match(damage, /is damaged: it would be more than 200 times its size$/);
+    assert.match(damage, /is damaged: it would expand to more than 200 times its compressed size$/);
   });
 
   it('is compared line by line with a plain one', async () => {

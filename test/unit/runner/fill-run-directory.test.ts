@@ -33,7 +33,10 @@ describe('what a lab binds comes into the directory of a run', () => {
     links: [],
   });
   const fill = (topology, name) =>
-    fillRunDirectory(join(scratchDirectory.path(), name), { id: name, plan: { topology } });
+    fillRunDirectory(join(scratchDirectory.path(), name), {
+      id: name,
+      plan: { topology, checks: [] },
+    });
 
   it('with links that lead nowhere or in a circle as links, and without what is no file', () => {
     const lab = join(scratchDirectory.path(), 'lab');
@@ -88,7 +91,7 @@ describe('what a lab binds comes into the directory of a run', () => {
     writeFileSync(path, 'router ospf\r\n');
     const topology = topologyOf(lab);
     const { directory, run } = fill(topology, 'run');
-    const isSame = (plan = {}) => isRunOf(directory, run, { topology, ...plan });
+    const isSame = (plan = {}) => isRunOf(directory, run, { topology, checks: [], ...plan });
     assert.ok(isSame());
     const [node] = topology.nodes;
     const moved = { ...topology, nodes: [{ ...node, position: { ...position, line: 9 } }] };
@@ -159,7 +162,7 @@ describe('what a lab binds comes into the directory of a run', () => {
           problems: [
             {
               position,
-              message: `binds of 'r1': ${path} is not permitted to this user`,
+              message: `binds of 'r1': ${path} is not accessible: permission denied`,
             },
           ],
         });

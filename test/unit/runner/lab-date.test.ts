@@ -58,7 +58,7 @@ describe('the date of a lab', () => {
   it('rejects a fixed date on the real clock', () => {
     assert.throws(
       () => noticesOf(planOf('2030-01-31'), REAL),
-      /Cannot start the lab at 2030-01-31/,
+      /cannot start the lab at 2030-01-31/,
     );
     assert.deepEqual(noticesOf(planOf('now'), REAL), []);
     assert.deepEqual(noticesOf(planOf(), REAL), []);

@@ -37,7 +37,11 @@ describe('a run directory', () => {
   const base = scratch();
 
   const run = (startedAt: string): RunFile =>
-    ({ schema: 'chaos.run/1', startedAt, plan: { topology: {} } }) as unknown as RunFile;
+    ({
+      schema: 'chaos.run/1',
+      startedAt,
+      plan: { topology: {}, checks: [] },
+    }) as unknown as RunFile;
 
   it('is made, with its parents', () => {
     assert.equal(prepareRunDirectory(join(base.path(), 'a/b')), join(base.path(), 'a/b'));
@@ -113,6 +117,7 @@ describe('a run directory', () => {
     const at = (file: string, startedAt: string): string => {
       const position = { file, line: 3, column: startedAt.length };
       const plan = {
+        checks: [],
         file,
         about: startedAt,
         steps: [{ id: 'dead', position }],

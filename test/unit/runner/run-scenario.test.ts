@@ -7,7 +7,7 @@ describe('run refuses, in a message that says it all,', () => {
     ['standard input, which is not its own', '-', {}, 'usage', /run\(TEXT\)/],
     ['a text that is no scenario', 'name: x\nlabb: y\n', {}, 'invalid', /-:2:1: .*\n[^]*did you mean: lab\?/],
     ['an option that is nearly one', 'two-nodes', { seeds: 1 }, 'usage', /no option 'seeds'\nhint: did you mean seed\?/],
-    ['a value that an option has not', 'two-nodes', { clock: 'wrap' }, 'usage', /^option clock of run: /],
+    ['a value that an option has not', 'two-nodes', { clock: 'wrap' }, 'usage', /^invalid option clock for run\(\): /],
     ['a parameter that the scenario has not', 'two-nodes', { set: { loss: 1 } }, 'usage', /no parameter 'loss'/],
     ['to begin what is over', 'two-nodes', { signal: AbortSignal.abort() }, 'interrupted', /^aborted before the run started: This operation was aborted$/],
   ]; // prettier-ignore

@@ -19,7 +19,7 @@ describe('what run gives', () => {
       );
       assert.equal(isTold, outcome === 'fail', name);
     }
-    assert.match(summary, /\nagain {3}chaos run .*\nreport {2}r\/1\/report\.json\n$/);
+    assert.match(summary, /\nreproduce {2}chaos run .*\nreport {5}r\/1\/report\.json\n$/);
   });
 
   it('has checks and measures by their names', () => {
@@ -35,17 +35,23 @@ describe('what run gives', () => {
       () => result.measure('dual-master[burst]'),
       /did you mean 'dual-master\[bursts\]'/,
     );
-    assert.throws(() => result.measure('x'), /it has 'dual-master\[bursts\]', /);
+    assert.throws(() => result.measure('x'), /available measures: 'dual-master\[bursts\]', /);
     assert.throws(() => result.check(`${result.checks[0].name}s`), /did you mean '/);
   });
 
   it('has no figure of what is not known, or known in part', () => {
     const [first, ...others] = rendered.report.measures;
     const report = { ...rendered.report, measures: [{ ...first, value: null }, ...others] };
-    assert.throws(() => made({ report }).measure(first.name), /is not known/);
+    assert.throws(
+      () => made({ report }).measure(first.name),
+      /the value of the measure .* is unknown/,
+    );
     const measures = rendered.result.measures.map((one) => ({ ...one, unknownNs: 1 }));
     const result = { ...rendered.result, measures };
-    assert.throws(() => made({ result }).measure(first.name), /is not known/);
+    assert.throws(
+      () => made({ result }).measure(first.name),
+      /the value of the measure .* is unknown/,
+    );
   });
 
   it('has neither of a run that proves nothing', () => {

@@ -45,7 +45,7 @@ describe('chaos lab import', () => {
     assert.match(said.out, /^ {4}r2:\n {6}kind: linux\n/m);
     assert.match(said.out, /^ {6}restart-policy: "no"$/m);
     assert.doesNotMatch(said.out, /\{\{/);
-    assert.match(said.err, /clab\.yml:4:1: mgmt: nodes have the addresses/);
+    assert.match(said.err, /clab\.yml:4:1: mgmt: nodes get their management addresses/);
   });
 
   it('takes images that nobody has here: it only writes their names', async () => {

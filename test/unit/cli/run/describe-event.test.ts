@@ -24,7 +24,7 @@ const cases: readonly (readonly [RunEventBody, string | undefined])[] = [
   ],
   [
     { type: 'service-exited', node: 'fw-a', service: 'keepalived', code: 1, signal: null },
-    'fw-a: keepalived ended (code 1)',
+    'fw-a: keepalived exited (code 1)',
   ],
   [{ type: 'run-ended', reason: 'completed' }, 'completed'],
   [

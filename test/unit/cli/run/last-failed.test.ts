@@ -55,7 +55,7 @@ describe('--last-failed', () => {
       [['two-nodes', 9], ['two-nodes', 3], ['two-nodes', 4]], // prettier-ignore
     );
     assert.deepEqual(refused.map((one) => one.file), [file]); // prettier-ignore
-    assert.match(said[0], /^Repeating 4 runs that did not pass/u);
+    assert.match(said[0], /^Rerunning 4 runs that did not pass/u);
   });
 
   it('has the failures of all commands of that night, each as it ran', async () => {

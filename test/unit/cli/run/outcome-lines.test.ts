@@ -21,8 +21,8 @@ describe('what several runs come to', () => {
     const all = told([ran(1, 'pass'), ran(2), ran(3, 'pass')]);
     assert.deepEqual(openLines(all, io).split('\n'), [
       'FAIL  x seed 2  It was 2 s',
-      '      ✗  dual master stays within budget: gw.masters <= 1 did not hold for 5.74 s in 7 episodes, longest 2.39 s',
-      '      ✗  the tree never loops: tree.roots > 1 held for 26.2 s in one episode',
+      '      ✗  dual master stays within budget: gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s',
+      '      ✗  the tree never loops: tree.roots > 1 was true for 26.2 s in 1 episode',
       '      out/x-2/report.json',
     ]);
     assert.equal(restLine(all), '2 others passed.');
@@ -39,7 +39,7 @@ describe('what several runs come to', () => {
     const none = { finished: undefined, note: 'not started: interrupted' };
     const all = told([ran(1, 'pass'), ran(2, 'pass', none), ran(3, 'pass', none)]);
     assert.equal(openLines(all, io), 'NOT RUN  2 runs  not started: interrupted');
-    assert.equal(restLine(all), '1 other passed.');
+    assert.equal(restLine(all), '1 other run passed.');
     const unwritten = told([ran(1, 'pass', { note: 'reports not written' })]);
     assert.match(openLines(unwritten, io), /^pass {2}x seed 1 .*\(reports not written\)/);
   });

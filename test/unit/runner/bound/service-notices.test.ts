@@ -19,7 +19,7 @@ describe('what the files of a lab do nothing of', () => {
     writeFileSync(join(etc, 'frr.conf'), 'router bgp 65001\r\n');
     writeFileSync(join(etc, 'daemons'), 'bgpd=no\n');
     const binds = [bind(etc, '/etc/frr')];
-    assert.match(said({ binds })[0] ?? '', /for bgpd, which \/etc\/frr\/daemons does not turn on/);
+    assert.match(said({ binds })[0] ?? '', /needs bgpd, which \/etc\/frr\/daemons does not enable/);
     const on = join(directory.path(), 'on');
     writeFileSync(on, 'bgpd=yes\n');
     assert.deepEqual(said({ binds: [...binds, bind(on, '/etc/frr/daemons')] }), []);
@@ -34,7 +34,7 @@ describe('what the files of a lab do nothing of', () => {
     const command = ['/begin.sh'];
     assert.match(
       said({ binds, settings: { command } })[0] ?? '',
-      /begin\.sh is not executable: chm/,
+      /begin\.sh is not executable; run chm/,
     );
     assert.equal(said({ binds, exec: [command, command] }).length, 1);
     chmodSync(script, 0o755);

@@ -38,9 +38,9 @@ describe('where editors have put the nodes of a lab', () => {
 
   it('is a note where the file is no such thing, and the lab works', () => {
     for (const [content, why] of [
-      ['', /is no JSON/],
-      ['{"nodeAnnotations": [', /is no JSON/],
-      ['[]', /is no map/],
+      ['', /is not valid JSON/],
+      ['{"nodeAnnotations": [', /is not valid JSON/],
+      ['[]', /is not a JSON object/],
       [Buffer.alloc(17 * 2 ** 20, ' '), /larger than 16 MiB/],
       [Buffer.from([0x7b, 0xff, 0xfe, 0x80]), /annotations\.json says: /],
     ] as const) {

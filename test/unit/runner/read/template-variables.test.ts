@@ -46,7 +46,8 @@ describe('cli: variables files of a lab that is a template', () => {
       assert.throws(
         () => readLab(lab, {}),
         ({ problems: [problem] }) =>
-          problem.message === 'there is no value' && problem.hint.endsWith('in z.clab_vars.yml'),
+          problem.message === 'undefined value' &&
+          problem.hint.endsWith('in z.clab_vars.yml next to the lab file'),
         field,
       );
     }
