@@ -29,13 +29,13 @@ describe('a program that a fault has ended', function () {
       recovery: '5s',
       expect: [{ name: 'served', eventually: 'ping.ok', of: 'killed.end', within: '2s' }],
     });
-    assert.match(run.acted('killed', 'off').readBack, /^left: once \(pid \d+\) runs again$/);
+    assert.match(run.acted('killed', 'off').readBack, /^left: once \(pid \d+\) is running again$/);
     const left = run.events.flatMap((event) => (event.type === 'not-back' ? event.what : []));
-    assert.deepEqual(left, ['left: once was started again, and does not run any more']);
+    assert.deepEqual(left, ['left: once was restarted but is no longer running']);
     assert.equal(run.code, 1, run.output);
     assert.match(
       run.output,
-      /^✗ {2}.*runs again\n(?: {3}.*\n)*? {3}observed {2}left: once was started again, and does not run any/m,
+      /^✗ {2}.*stopped programs restart\n(?: {3}.*\n)*? {3}observed {2}left: once was restarted but is no longer/m,
     );
   });
 });

@@ -149,7 +149,7 @@ describe('programs that exit by themselves', function () {
     const output = run.output.replaceAll(/\s+/g, ' ');
     assert.match(output, /command: cmd exited with code 3\. Last output: no database/);
     assert.match(output, /restarted: cmd exited with code 4\. Last output: stale lock/);
-    assert.match(output, /Allowed by may-exit: at [\d.]+ s, allowed: cmd exited with code 5/);
+    assert.match(output, /allowed by may-exit: at [\d.]+ s, allowed: cmd exited with code 5/);
   });
 
   it('include a crash in the handler of the SIGTERM that a fault has sent', () => {

@@ -19,7 +19,7 @@ describe('probe results', function () {
 
   for (const [name, outcome, note] of [
     ['missing', 'inconclusive', /node client: .*no-such-tool/],
-    ['interpreter', 'inconclusive', /\/check asks for \/bin\/no-such-shell/],
+    ['interpreter', 'inconclusive', /\/check needs the interpreter \/bin\/no-such-shell/],
     ['piped', 'inconclusive', /no-such-tool: not found/],
     ['source', 'inconclusive', /does not have the address/],
     ['count', 'inconclusive', /no-such-tool/],
