@@ -7,7 +7,7 @@ import { lockRunDirectory } from '../../src/runner/run-directory.ts';
 import { command } from '../cli/chaos.ts';
 import { Serving, writeLogs, writeRun } from '../cli/serving.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { startChromium, waitUntil } from './chromium.ts';
+import { OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
 
 describe('chaos serve in a browser', function () {
   this.timeout(120_000);
@@ -75,8 +75,8 @@ describe('chaos serve in a browser', function () {
     await page.waitForSelector('.live:has-text("of lab time so far")');
     await page.waitForSelector('.tl .lane');
     const said = await textOf(page, '#page');
-    assert.doesNotMatch(said, /\bPass\b|checks held|as found/i);
-    assert.match(said, /going on/i);
+    assert.doesNotMatch(said, /\bPass\b|\bpassed\b|Cleanup OK/i);
+    assert.match(said, /in progress/i);
 
     // zoomed, at a moment, further down, with a word looked for
     await page.getByRole('button', { name: 'Zoom in' }).click();
@@ -105,6 +105,7 @@ describe('chaos serve in a browser', function () {
     const other = await page.context().newPage();
     await other.goto(page.url().split('#')[0] ?? '');
     await other.waitForSelector('.tl-axis');
+    for (const one of [page, other]) await one.evaluate(OPEN_SECTIONS);
     for (const selector of ['.hero', '.checks', '.steps', '.log']) {
       assert.equal(await textOf(page, selector), await textOf(other, selector), selector);
     }
