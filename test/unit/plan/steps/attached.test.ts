@@ -86,14 +86,20 @@ describe('a plan for a lab that runs already', () => {
       ],
       [
         'rogue-vrrp: { link: a~b, toward: b, group: 51, source: 10.0.0.9, addresses: 10.0.0.1 }',
-        /rogue-vrrp puts frames on the wire/,
+        /rogue-vrrp is not supported: chaos cannot inject packets/,
       ],
-      ['node-stop: { node: a }', /node-stop cannot be had of a lab that runs already/],
+      [
+        'node-stop: { node: a }',
+        /node-stop is not supported, because a restarted container loses its links/,
+      ],
       [
         'clock-skew: { node: a, service: bgpd, ahead: 1h }',
-        /clock-skew cannot be had of a daemon that runs already/,
+        /clock-skew is not supported, .*a daemon that is already running/,
       ],
-      ['kill: { node: sw, process: x }', /kill acts in 'sw', which is no container/],
+      [
+        'kill: { node: sw, process: x }',
+        /kill cannot be applied to 'sw', which is not a container/,
+      ],
     ] as const)
       // prettier-ignore
       assert.match(refusalOf(fault), why, fault);
