@@ -33,6 +33,6 @@ describe("Debian's archive, as the doctor sees it", () => {
   it('is not where it signs with keys that nobody here has', () => {
     const { ok, detail } = archiveWithout(ofMachine, `${dist}/host/debian-archive.gpg`);
     assert(!ok);
-    assert.match(detail, /(?:NO_PUBKEY|no keyring is specified).*newer version of chaos/);
+    assert.match(detail, /(?:NO_PUBKEY|no keyring is specified).*upgrade chaos/);
   });
 });

@@ -54,7 +54,7 @@ export const command: Command = defineCommand({
     tries: {
       type: 'string',
       value: 'N',
-      about: 'how many runs must pass before the failure counts as gone (default: 3)',
+      about: 'number of runs without the failure that prove it is gone (default: 3)',
     },
     json: { type: 'boolean', about: 'print the answer and all runs as JSON' },
     quiet: { type: 'boolean', about: 'do not show progress' },

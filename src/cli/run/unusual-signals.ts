@@ -57,7 +57,7 @@ export class UnusualSignals {
     });
   }
 
-  /** 'gw.masters = 2 for 1.9 s in total (5 episodes)' */
+  /** 'gw.masters = 2 for 1.9 s in 5 episodes' */
   during(fromNs: number, toNs: number): readonly string[] {
     return this.#paths.flatMap((path) => {
       const stretches = (this.#stretches.get(path) ?? []).filter(
@@ -68,7 +68,7 @@ export class UnusualSignals {
         return sum + Math.min(toNs, stretch.toNs) - Math.max(fromNs, stretch.fromNs);
       }, 0);
       const episodes = stretches.filter((each, i) => stretches[i - 1]?.toNs !== each.fromNs).length;
-      const times = episodes === 1 ? '' : ` in total (${String(episodes)} episodes)`;
+      const times = episodes === 1 ? '' : ` in ${String(episodes)} episodes`;
       return [`${stateText(path, stretches)} for ${textOfNs(rough(totalNs))}${times}`];
     });
   }

@@ -107,7 +107,7 @@ function hostKernelLacks(needs: KernelNeeds): readonly Lack[] {
     what: `the host kernel has no ${what}`,
   }));
   if (existsSync('/proc/modules')) return lacks;
-  return [...lacks, { what: 'containerlab needs /proc/modules, which this machine does not have' }];
+  return [...lacks, { what: 'this machine has no /proc/modules (containerlab needs it)' }];
 }
 
 /** Wires are moved into namespaces of containers that are the machine's. */

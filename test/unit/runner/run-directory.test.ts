@@ -103,7 +103,7 @@ describe('a run directory', () => {
     asUser(65534, () => {
       assert.throws(() => readRunFile(base.path()), {
         code: 'not-found',
-        message: `${join(base.path(), 'run.json')} is for user root alone`,
+        message: `only user root can read ${join(base.path(), 'run.json')}`,
         hint: `use sudo chaos ..., or open ${join(base.path(), 'report.html')}`,
       });
       assert.throws(() => newDirectoryUnder(base.path(), 'run'), {

@@ -12,7 +12,7 @@ const VERDICTS = {
   slow: {
     outcome: 'inconclusive',
     checks: 'pass',
-    reason: 'the host spoiled it: the engine stood still',
+    reason: 'the host was too slow: the engine stalled',
   },
 };
 

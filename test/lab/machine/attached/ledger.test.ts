@@ -43,7 +43,7 @@ describe('the records of a ledger in a lab that runs already', function () {
       await machine().read(`/root/${out}/report.json`),
     ) as Report;
     assert.deepEqual(clean, { outcome: 'clean', left: [] }, done.output);
-    assert.match(done.output, /None of \d+ acknowledged orders was lost/);
+    assert.match(done.output, /None of the \d+ acknowledged orders was lost/);
     assert.match(verdict.outcome, /^(pass|inconclusive)$/, done.output);
     countRun(verdict.outcome === 'pass' ? 'pass' : 'slow');
   }

@@ -25,7 +25,7 @@ describe('what several runs come to', () => {
       '      ✗  the tree never loops: tree.roots > 1 was true for 26.2 s in 1 episode',
       '      out/x-2/report.json',
     ]);
-    assert.equal(restLine(all), '2 others passed.');
+    assert.equal(restLine(all), '2 other runs passed.');
     assert.equal(restLine(told([ran(1, 'pass'), ran(2, 'pass')])), 'All 2 runs passed.');
   });
 

@@ -28,11 +28,11 @@ describe('a run as it goes on', () => {
     assert.equal(lines.length, 7, said());
     assert.match(
       lines[4] ?? '',
-      /^• {2}bursts {4} 5m00s {2}gw\.masters = 2 for 5\.7 s in total \(7 episodes\)/,
+      /^• {2}bursts {4} 5m00s {2}gw\.masters = 2 for 5\.7 s in 7 episodes/,
     );
     assert.match(
       lines[5] ?? '',
-      /^• {2}flapping {2} 1m00s {2}users-b\.ok = false for 29 s in total \(10 episodes\)/,
+      /^• {2}flapping {2} 1m00s {2}users-b\.ok = false for 29 s in 10 episodes/,
     );
     assert.match(lines[6] ?? '', /^• {2}deaf {6} 0m4\ds {2}gw\.masters = 2 for 42 s/);
     assert.doesNotMatch(said(), /\u001b/);

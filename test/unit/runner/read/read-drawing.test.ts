@@ -42,7 +42,7 @@ describe('where editors have put the nodes of a lab', () => {
       ['{"nodeAnnotations": [', /is not valid JSON/],
       ['[]', /is not a JSON object/],
       [Buffer.alloc(17 * 2 ** 20, ' '), /larger than 16 MiB/],
-      [Buffer.from([0x7b, 0xff, 0xfe, 0x80]), /annotations\.json says: /],
+      [Buffer.from([0x7b, 0xff, 0xfe, 0x80]), /: cannot read \S+annotations\.json/],
     ] as const) {
       const drawing = drawingOf(content);
       assert.deepEqual(drawing?.places, {});
