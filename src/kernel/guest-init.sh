@@ -15,7 +15,8 @@ export LIBMOUNT_FORCE_MOUNT2=always
 [ -z "$chaos_modules" ] || insmod "$chaos_modules"/*/kernel/fs/overlayfs/overlay.ko
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir /run/upper /run/work /run/root
-# by the shell alone: a process more for each layer would be felt
+# Use only shell builtins: a process per layer would slow down the start.
+# Mount with noatime: access times on shared files would make the first run after a change differ from later runs.
 fd=12
 {
   IFS=:

@@ -67,7 +67,7 @@ class GroupFreezer implements Freezer {
 
   constructor(name: string, processes: readonly ProcessSeen[]) {
     const directory = join(CGROUPS, `chaos-${name.replaceAll(/[^\w-]/gu, '_')}`);
-    // a container's processes have a group of their own
+    // Each process must return to its cgroup afterwards, or its container's limits would no longer apply.
     const homes = processes.map(({ pid }) => [pid, groupOf(pid)] as const);
     this.#group = { directory, homes };
     this.undo = { do: 'go-on', processes: processes.map(processMark), group: this.#group };

@@ -75,6 +75,7 @@ function powerOf(
     },
     connect: async () => {
       await keepContainerLog(node.handle, logPath(node, context));
+      // Query all links again. The new namespace gets the lowest free ID, usually that of the old one, so earlier reports are lost.
       await room.watchNode(name, node.netnsFd);
       room.setNodeAlive(name, true);
       await room.addWires(wires);
@@ -98,8 +99,9 @@ function powerOf(
 }
 
 /**
- * In its network namespace. Those of interfaces that are there, and those that containerlab has set otherwise (IPv6).
- * Docker has set the others (of IPC), or refused them.
+ * Reads each network sysctl back and corrects it. Call this inside the node's network namespace.
+ * containerlab sets `disable_ipv6=0` in every container, regardless of the node's `sysctls`, so a switch would send MLD reports.
+ * Docker has already set or rejected the other sysctls, such as those for IPC.
  */
 function settleSysctls(node: ContainerNode, context: LabContext): void {
   const asked = askedSysctls(node.topology, images[node.topology.mappedImage]);

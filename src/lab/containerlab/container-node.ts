@@ -96,7 +96,7 @@ export class ContainerNode implements StartedNode, ServedNode {
     };
   }
 
-  /** It is dead. Its files must be let go, or its container could not mount them again. */
+  /** Closes the namespaces of a stopped container. An open mount namespace would keep its overlay alive and block a restart. */
   leave(): void {
     const { net, ...others } = this.#fds;
     closeNamespaces(others);

@@ -26,7 +26,7 @@ export interface OwnDocker {
 export interface OwnDockerOptions {
   readonly dataRoot: string;
   readonly logPath: string;
-  /** the network namespace that it lives in */
+  /** The namespace for dockerd, which turns on `net.ipv4.ip_forward` there even with `--ip-forward=false`. */
   readonly netnsFd: number;
   /** default: docker */
   readonly cgroupParent?: string;
@@ -89,7 +89,7 @@ function daemonArguments({ dataRoot, cgroupParent }: OwnDockerOptions): readonly
     '--userland-proxy=false',
     '--bridge=none',
     ...(cgroupParent === undefined ? [] : [`--cgroup-parent=/${cgroupParent}`]),
-    // while images are built the namespace is the machine's: it must not begin to forward
+    // chaos creates all links itself, so dockerd needs no firewall rules.
     '--iptables=false',
     '--ip6tables=false',
     '--ip-forward=false',

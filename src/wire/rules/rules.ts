@@ -33,8 +33,9 @@ interface Hook {
 }
 
 /**
- * The rules of faults. Each set of rules is made once, in a chain of its own, while nothing leads there; an edge only
- * changes where the hooks jump to, all of them in one transaction (for direct wires: one a node).
+ * The nftables rules of faults. Each set of rules is created ahead of time, in a separate chain. Starting or ending a fault only
+ * changes the jump targets of the hooks, in one netlink transaction (one per node in an existing lab). Using libnftables at that
+ * moment would cost 2.7 ms, because it reads the whole ruleset for each transaction.
  */
 export class RoomRules {
   readonly #stationOf: (at: WireDirection) => Station;
