@@ -76,10 +76,11 @@ function valueOf(schema: Schema): string {
   const quantity = quantityOf(schema);
   if (quantity !== undefined) return quantity;
   if (schema.enum !== undefined) return schema.enum.map((each) => `\`${each}\``).join(' ');
-  if (schema.properties !== undefined) return 'map';
+  if (schema.type === 'object') return 'map';
   if (Array.isArray(schema.type)) {
     return schema.type.includes('integer') ? boundsOf(schema) : listedTypes(schema.type);
   }
+  if (schema.type === 'integer' || schema.type === 'number') return boundsOf(schema);
   if (schema.type === 'array') return 'list';
   if (schema.type === 'boolean') return '`true` `false`';
   return typeof schema.type === 'string' ? 'text' : '';

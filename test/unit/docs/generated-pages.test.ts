@@ -50,6 +50,10 @@ for (const { file, text, kinds } of pages) {
 }
 
 describe('parameters within maps', () => {
+  it('are listed as a map if the user chooses their keys', () => {
+    assert.match(probeDocs(lab), /^\| `addresses` \| map \|/m);
+  });
+
   it('are named by their path', () => {
     assert.match(
       faultDocs(),
