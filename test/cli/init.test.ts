@@ -81,6 +81,13 @@ describe('chaos init', () => {
     }
   });
 
+  it('leaves the former names of checks out of the copy', async () => {
+    await init('vrrp-loss');
+    const copy = readFileSync(at('vrrp-loss.yml'), 'utf8');
+    assert.match(copy, /name: there is always a master\n +always:/);
+    assert.doesNotMatch(copy, /formerly/);
+  });
+
   it('lets two scenarios share an unchanged lab', async () => {
     await init('stp-carrier-cut');
     assert.equal((await init('stp-silent-cut')).stdout, 'wrote stp-silent-cut.yml\n');

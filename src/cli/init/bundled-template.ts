@@ -31,13 +31,18 @@ export async function bundledTemplate(file: string): Promise<Template> {
   return {
     scenario: {
       path: basename(file),
-      content: `${SCHEMA_COMMENT}\n${scenario.text.replaceAll('../labs/', 'labs/')}`,
+      content: `${SCHEMA_COMMENT}\n${copiedText(scenario.text)}`,
     },
     files: [
       ...[...labFiles].sort().map((path) => copyOf(path, packageRoot)),
       ...[...traces].map((path) => copyOf(path, dirname(file))),
     ],
   };
+}
+
+/** Adjusts the lab's path, and drops the former names of checks, which only matter to existing histories. */
+function copiedText(text: string): string {
+  return text.replaceAll('../labs/', 'labs/').replaceAll(/^ +formerly: .*\n/gmu, '');
 }
 
 /** A file, or the files below a directory. containerlab's output directories (clab-NAME) are left out. */
