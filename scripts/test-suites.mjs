@@ -50,6 +50,7 @@ const WARP = [
   'run/acts-and-guards',
   'run/convergence',
   'run/debug',
+  'run/documented-examples',
   'run/export',
   'run/flaky-wan-elsewhere',
   'run/flaps',

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { chaosRun, measure, onlyReport } from './chaos-run.ts';
 
 describe('the main job: flaky-wan on real daemons', function () {
@@ -17,18 +16,5 @@ describe('the main job: flaky-wan on real daemons', function () {
     assert.equal(run.code, report.verdict.outcome === 'pass' ? 0 : 1);
     // site b is deaf for 45 s, and its firewall waits for less than four; in bursts it is a matter of luck
     assert.ok(measure(report, 'dual-master[deaf]') > 41);
-  });
-
-  it('prints the result that the README shows', () => {
-    const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');
-    const sample = /<!-- test\/lab\/run\/flaky-wan[^>]*-->\s*```text\n([^`]+)```/.exec(readme)?.[1];
-    assert.ok(sample !== undefined, 'the README has no sample output');
-    const oneLine = (text: string) => text.replaceAll(/\s+/g, ' ').trim();
-    let rest = oneLine(run.output);
-    for (const piece of sample.split('…').map(oneLine)) {
-      const index = rest.indexOf(piece);
-      assert.ok(index >= 0, `"${piece}" is missing or out of order in:\n${run.output}`);
-      rest = rest.slice(index + piece.length);
-    }
   });
 });

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { chaos } from '../../cli/chaos.ts';
+import { scratch } from '../../scratch.ts';
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+/** Returns the fenced code blocks of a page, in order. */
+function codeBlocks(page: string) {
+  const text = readFileSync(join(root, page), 'utf8');
+  return [...text.matchAll(/^```(\w+)\n([^]*?)^```/gmu)].map(([, language, code]) => ({
+    language,
+    code,
+  }));
+}
+
+/** Asserts that the output contains the sample. `…` matches any text, and white space is ignored. */
+function assertOutputMatches(output: string, sample: string) {
+  const oneLine = (text: string) => text.replaceAll(/\s+/gu, ' ').trim();
+  let rest = oneLine(output);
+  for (const piece of sample.split('…').map(oneLine)) {
+    const index = rest.indexOf(piece);
+    assert.ok(index >= 0, `"${piece}" is missing or out of order in:\n${output}`);
+    rest = rest.slice(index + piece.length);
+  }
+}
+
+describe('examples in the documentation', () => {
+  const home = scratch();
+
+  it('gives the documented output when the tutorial is pasted into a shell', () => {
+    const blocks = codeBlocks('docs/tutorial.md');
+    const commands = blocks.filter(({ language }) => language === 'sh');
+    const script = commands.map(({ code }) => `${code}echo "--- exit code $?"\n`).join('');
+    const { stdout } = spawnSync('bash', ['-O', 'expand_aliases', '-c', `exec 2>&1\n${script}`], {
+      cwd: root,
+      encoding: 'utf8',
+      env: {
+        ...process.env,
+        PATH: `${dirname(process.execPath)}:${process.env['PATH']}`,
+        BROWSER: 'true',
+        // The tutorial works in the home directory. An ordinary user's caches must stay in place.
+        HOME: home.path(),
+        ...(process.getuid() !== 0 && {
+          XDG_CACHE_HOME: process.env['XDG_CACHE_HOME'] ?? join(process.env['HOME'], '.cache'),
+        }),
+      },
+    });
+    const results = [...stdout.matchAll(/([^]*?)--- exit code (\d+)\n/gu)];
+    assert.equal(results.length, commands.length, stdout);
+
+    let samples = 0;
+    for (const [index, command] of commands.entries()) {
+      const [, output, code] = results[index];
+      const next = blocks[blocks.indexOf(command) + 1];
+      const sample = command.code.includes('chaos run') ? next.code : '';
+      assert.equal(Number(code), sample.startsWith('FAIL') ? 1 : 0, `${command.code}\n${output}`);
+      assertOutputMatches(output, sample);
+      if (sample !== '') samples += 1;
+    }
+    assert.equal(samples, 3);
+    const outage = Number(/FAIL +The ping was down for ([\d.]+) s/u.exec(stdout)?.[1]);
+    assert.ok(outage >= 6 && outage < 9.5, `the hold timer should cause the outage: ${outage} s`);
+  });
+
+  function runFirstScenario(page: string) {
+    assert.equal(chaos(['init'], home.path()).code, 0);
+    const { code } = codeBlocks(page).find(({ language }) => language === 'yaml');
+    writeFileSync(join(home.path(), 'outage.yml'), code);
+    const run = chaos(['run', 'outage.yml'], home.path());
+    assert.equal(run.code, 0, run.stdout + run.stderr);
+    return run.stdout;
+  }
+
+  it('prints the result that the README shows for its scenario', () => {
+    const sample = codeBlocks('README.md').find(({ language }) => language === 'text');
+    assertOutputMatches(runFirstScenario('README.md'), sample.code);
+  });
+
+  it('measures the outage as the guide says', () => {
+    const output = runFirstScenario('docs/guides/measure-an-outage.md');
+    assertOutputMatches(output, 'The ping was down for 3 s.');
+  });
+});
