@@ -108,10 +108,14 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
   });
   return [
     runs('dockerd', findProgram('dockerd'), '--version', ['apt-get', 'install', '-y', 'docker.io']),
-    runs('containerlab', findContainerlab(process.env), '--help', ['chaos', 'lab', 'containerlab']),
+    runs('stock containerlab', findContainerlab(process.env), '--help', [
+      'chaos',
+      'lab',
+      'containerlab',
+    ]),
     ...sets.map(({ names, disk }) => {
       const of = names.length === 0 ? '' : `: ${names.join(', ')}`;
-      return made(`container images${of}`, disk, buildCommand(names));
+      return made(`images of containers${of}`, disk, buildCommand(names));
     }),
     ...places,
   ];

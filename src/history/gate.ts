@@ -169,7 +169,7 @@ function unmatchedScenarios(
     findings.push({
       scenario: '',
       what: 'baseline',
-      why: 'the baseline has no runs of these scenarios',
+      why: 'the baseline has no runs of these scenarios, other than the tested runs themselves',
     });
   }
   const runs = runsByScenario(candidate.runs);

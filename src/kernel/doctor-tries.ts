@@ -178,7 +178,7 @@ export function confinement(
 ): DoctorCheck {
   const why = warp ? unconfined : "the distribution's kernel is not confined";
   return {
-    name: 'kernel confinement',
+    name: 'confined guests',
     ok: why === undefined,
     optional: true,
     detail:
@@ -217,7 +217,7 @@ export function limits(size: LabSize, kernel: KernelName): DoctorCheck {
   const lacks = shortages(size, kernel, limitsHere());
   const detail = lacks.map(({ what, fix }) => `${what}: ${fix}`).join('; ');
   return {
-    name: kernel === 'host' ? 'limits' : 'embedded kernel limits',
+    name: kernel === 'host' ? 'limits' : 'limits of the embedded kernel',
     ok: lacks.length === 0,
     optional: true,
     detail: detail === '' ? 'enough memory, processes and open files' : detail,

@@ -14,7 +14,7 @@ done`;
   const argv = [...user, '--mount', 'sh', '-ec', script, process.execPath, ...paths];
   const { stdout, stderr } = spawnSync('unshare', argv, { encoding: 'utf8' });
   assert.notEqual(stdout, '', stderr);
-  return JSON.parse(stdout).checks.find(({ name }) => name === 'Debian archive');
+  return JSON.parse(stdout).checks.find(({ name }) => name === "Debian's archive");
 }
 
 describe("Debian's archive, as the doctor sees it", () => {

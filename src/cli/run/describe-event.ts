@@ -100,7 +100,7 @@ function describeStep(event: StepEvent): string | undefined {
       return `  ${event.argv.join(' ')} (as ${event.node}): ${how}${wanted}`;
     }
     case 'target':
-      return `${event.step}: ${event.by} is ${event.names.join(', ')}`;
+      return `step ${event.step} selected ${event.names.join(', ')} (${event.by})`;
     case 'skipped': {
       const waited = event.conditions === undefined ? '' : `: ${conditionsText(event.conditions)}`;
       return `step ${event.step} was skipped: ${event.reason}${waited}`;

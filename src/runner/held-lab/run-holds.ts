@@ -105,8 +105,7 @@ export class RunHolds implements Disposable {
       return `paused ${isStep ? 'before' : 'at'} ${run.pauseAt ?? ''}`;
     }
     const { verdict, endReason } = judge(directory, { host: hostLog.text(), isOver: true }).result;
-    if (verdict.outcome === 'fail') return `failed: ${verdict.reason}`;
-    return endReason === 'completed' ? undefined : verdict.reason;
+    return verdict.outcome === 'fail' || endReason !== 'completed' ? verdict.reason : undefined;
   }
 
   /** Runs before the request is forwarded. A request that is not understood counts as a command. */

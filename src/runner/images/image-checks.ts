@@ -99,7 +99,7 @@ function imagesOfPlans(plans: readonly Plan[]): readonly OwnName[] {
 export async function archiveCheck(): Promise<DoctorCheck> {
   // other commands do without what it loads
   const { tryArchive } = await import('../../image/try-archive.ts');
-  const check = { name: 'Debian archive', optional: true };
+  const check = { name: "Debian's archive", optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
   const failure = await tryArchive();
   if (failure === undefined) {
