@@ -86,6 +86,9 @@ describe('chaos serve in a browser', function () {
     const axis = await page.locator('.tl-axis text').allTextContents();
     const labTime = async () => /[\d.]+ s of lab time/.exec(await textOf(page, '.live'))[0];
     const before = await labTime();
+    // A failed check will appear above the timeline. The browser scrolls by its height, so the view must not move.
+    const timelineTop = async () => (await page.locator('#timeline').boundingBox()).y;
+    const topBefore = await timelineTop();
     writeUntil(0.8);
     await waitUntil(
       page,
@@ -97,7 +100,7 @@ describe('chaos serve in a browser', function () {
     assert.equal(await page.evaluate('document.body.dataset.mark'), 'same');
     assert.deepEqual(await page.locator('.tl-axis text').allTextContents(), axis);
     assert.equal(await page.getByRole('searchbox').first().inputValue(), 'masters');
-    assert.ok(Math.abs(Number(await page.evaluate('scrollY')) - 500) < 50);
+    assert.ok(Math.abs((await timelineTop()) - topBefore) < 50);
 
     // what was added to it is what a new visitor sees
     await page.getByRole('searchbox').first().fill('');
