@@ -7,6 +7,7 @@ import { exists } from '../host/absent.ts';
 import type { PageAssets } from '../report/html/html-page.ts';
 import { documentsOf, judgeLogs, type JudgedRun } from '../report/render-reports.ts';
 import { readDaemonLines } from './daemon-logs.ts';
+import { withDashboardLink } from './link-dashboard.ts';
 import { isWrittenTo, readRunFile } from './run-directory.ts';
 import { eventsFileOf, readEventsFile, type EventsFile } from './read-log-file.ts';
 
@@ -60,7 +61,7 @@ function textOf(path: string): string {
 export function writeReports(directory: string, judged: JudgedRun): readonly string[] {
   return Object.entries(documentsOf(judged, pageAssets())).map(([name, make]) => {
     const path = join(directory, name);
-    const text = make();
+    const text = name === 'report.html' ? withDashboardLink(make(), directory) : make();
     try {
       writeFileSync(`${path}.new`, text);
       renameSync(`${path}.new`, path);

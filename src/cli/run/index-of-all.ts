@@ -5,6 +5,7 @@ import { exists } from '../../host/absent.ts';
 import { fileError } from '../../host/file-error.ts';
 import { makeDirectory } from '../../host/make-directory.ts';
 import { HISTORY_FILE, readHistoryLines } from '../../runner/history-file.ts';
+import { addDashboardLink } from '../../runner/link-dashboard.ts';
 import { shortPath } from '../../runner/run-directory.ts';
 import { writeIndex } from '../../runner/write-index.ts';
 import type { Io } from '../io.ts';
@@ -31,11 +32,16 @@ export function indexOfAll(told: Told, settings: RunSettings, io: Io): string | 
   const notRun =
     isNight || hasRunBefore(requested, topOf(settings.out, true, io.cwd)) ? requested : [];
   if (!hasRun && notRun.length === 0) return undefined;
-  return indexAt(
+  const index = indexAt(
     { out: settings.out, isLoop: isLoop || (!hasRun && hasHistory(settings, io)) },
     notRun,
     io,
   );
+  // The first reports in a directory are written before its dashboard exists.
+  for (const { finished } of told.outcomes) {
+    if (index !== undefined && finished !== undefined) addDashboardLink(finished.directory);
+  }
+  return index;
 }
 
 function hasRunBefore(notRun: readonly NotRun[], top: string | undefined): boolean {
