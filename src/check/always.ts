@@ -7,6 +7,7 @@ import {
   type CheckContext,
   type Finding,
 } from './check-context.ts';
+import { conditionSubject, constantText } from './condition-subject.ts';
 import type { BudgetUse, Margin } from './result.ts';
 import {
   expressionAt,
@@ -72,9 +73,15 @@ export function judgeAlways(check: Always, context: CheckContext): Finding {
   const notes = judged.flatMap(({ note }) => (note === undefined ? [] : [note]));
   const unwatched = unwatchedNote(span, context);
   if (unwatched !== '') notes.push(unwatched);
+  const gapsNs = totalNs(
+    unknown.map(({ fromNs, toNs }) => ({
+      fromNs: Math.min(fromNs, endNs),
+      toNs: Math.min(toNs, endNs),
+    })),
+  );
   return {
     outcome: worstOf(judged.map(({ verdict }) => verdict)),
-    observed: observedText(check, violations),
+    observed: observedText(check, violations, gapsNs > resolutionNs),
     margin: hasBudget(budget) ? narrowest(judged.map(({ use }) => use)) : null,
     notes,
     window: shown,
@@ -200,9 +207,15 @@ function narrowest(uses: readonly BudgetUse[]): Margin | null {
 }
 
 /** 'gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s' */
-function observedText({ form, text }: Always, violations: readonly Span[]): string {
-  if (violations.length === 0) return `${text} was ${form} true`;
-  const what = `${text} was ${form === 'always' ? 'false' : 'true'}`;
+function observedText(check: Always, violations: readonly Span[], hasGaps: boolean): string {
+  const { text, met, unmet } = conditionSubject(check);
+  const [good, bad] = check.form === 'always' ? [met, unmet] : [unmet, met];
+  if (violations.length === 0) {
+    return check.form === 'never' && !hasGaps
+      ? `${text} was never ${bad}`
+      : constantText(text, good, hasGaps);
+  }
+  const what = `${text} was ${bad}`;
   const total = textOfNs(totalNs(violations));
   if (violations.length === 1) return `${what} for ${total} in 1 episode`;
   const longest = textOfNs(longestNs(violations));

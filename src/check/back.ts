@@ -7,6 +7,7 @@ import {
   type CheckContext,
   type Finding,
 } from './check-context.ts';
+import { conditionSubject, constantText } from './condition-subject.ts';
 import type { BudgetUse } from './result.ts';
 import { nextFaultEdge } from './run-times.ts';
 import { isInDoubt, resolutionOf, spansWhere, stretchesOf, totalNs, type Span } from './truth.ts';
@@ -79,14 +80,15 @@ export function judgeBack(check: Back, context: CheckContext): Finding {
 }
 
 function conclude(
-  { text, withinNs }: Back,
+  check: Back,
   { observed, resolution }: BudgetUse,
   { edgeNs, toNs, until, bad, unknown, leastNs }: Seen,
 ): Pick<Finding, 'outcome' | 'observed' | 'notes'> {
-  const dueNs = edgeNs + withinNs;
+  const { text, met, unmet } = conditionSubject(check);
+  const dueNs = edgeNs + check.withinNs;
   const last = bad.at(-1);
   if (last !== undefined && observed === null) {
-    const away = `${text} had been false for ${textOfNs(toNs - last.fromNs)} when ${until}`;
+    const away = `${text} had been ${unmet} for ${textOfNs(toNs - last.fromNs)} when ${until}`;
     // away before the deadline, and nobody saw what came after it
     if (toNs <= dueNs) {
       return {
@@ -99,7 +101,9 @@ function conclude(
   }
   const backNs = last?.toNs ?? edgeNs;
   const said =
-    last === undefined ? `${text} was always true` : `recovered after ${textOfNs(backNs - edgeNs)}`;
+    last === undefined
+      ? constantText(text, met, totalNs(unknown) > resolution)
+      : `recovered after ${textOfNs(backNs - edgeNs)}`;
   const inconclusive = (note: string) =>
     ({ outcome: 'inconclusive', observed: said, notes: [note] }) as const;
   const margin = dueNs - backNs;
@@ -112,7 +116,13 @@ function conclude(
     return inconclusive(`no data for ${textOfNs(unknownNs)} after the time limit`);
   const heldNs = toNs - backNs;
   if (toNs < dueNs || heldNs < leastNs) {
-    return inconclusive(`the recovery was observed for only ${textOfNs(heldNs)} before ${until}`);
+    const needed =
+      heldNs < leastNs
+        ? `it must last at least ${textOfNs(leastNs)}`
+        : 'it must last until the time limit';
+    return inconclusive(
+      `the recovery was observed for only ${textOfNs(heldNs)} before ${until}, but ${needed}`,
+    );
   }
   return { outcome: 'pass', observed: said, notes: [] };
 }

@@ -62,12 +62,26 @@ export function whyNeverKnown(
   return `${which} had no value in this window`;
 }
 
+const END_TEXTS: Readonly<Record<RunTimes['reason'], string>> = {
+  completed: 'the run ended',
+  interrupted: 'the run was interrupted',
+  'lab-failed': 'the lab failed',
+  'never-ready': 'the run ended',
+  stalled: 'lab time stalled',
+  bug: 'an internal error ended the run',
+  truncated: 'the run ended early',
+};
+
+/** How a run ended, as the start of a sentence that continues with "before ...". */
+export function runEndText({ reason, hasEnd }: RunTimes): string {
+  return hasEnd || reason === 'completed' ? END_TEXTS[reason] : 'the log ends';
+}
+
 /** Says what part of a window was not watched. */
 export function unwatchedNote(span: Span, context: CheckContext): string {
-  const { endNs, reason, hasEnd } = context.times;
+  const { endNs } = context.times;
   if (span.toNs <= endNs) return '';
-  const ended = hasEnd ? `the run ended (${reason})` : 'the log ends';
-  const why = reason === 'completed' ? 'the run ended' : ended;
+  const why = runEndText(context.times);
   if (span.toNs === Infinity) return `${why} before the end of the window`;
   return `${why} ${textOfNs(span.toNs - endNs)} before the end of the window`;
 }

@@ -5,9 +5,11 @@ import { signalsOf } from '../scenario/expression/evaluate.ts';
 import { judgeAlways } from './always.ts';
 import { judgeBack } from './back.ts';
 import { cannotSay, type CheckContext, type Finding } from './check-context.ts';
+import { conditionSubject } from './condition-subject.ts';
 import { judgeEventually } from './eventually.ts';
 import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
+import { withoutStaleLatency } from './stale-latency.ts';
 import { judgeThat } from './that-at.ts';
 import { countText, textOfNs, listText } from './words.ts';
 
@@ -38,7 +40,8 @@ export function judgeCheck(check: PlannedCheck, context: CheckContext): CheckRes
 
 function judgeSafely(check: PlannedCheck, context: CheckContext): Finding {
   try {
-    return withRequestFailures(check, judge(check, context), context);
+    const finding = withoutStaleLatency(check, judge(check, context), context);
+    return withRequestFailures(check, finding, context);
   } catch (error) {
     const message = messageOf(error);
     return cannotSay(`internal error in this check: ${message}`);
@@ -69,17 +72,20 @@ function judge(check: PlannedCheck, context: CheckContext): Finding {
 
 /** 'always gw.masters <= 1 during bursts + 10s; longest 4 s, total 20 s, 5 episodes' */
 function expectedText(check: PlannedCheck): string {
+  const { text, met, unmet } = conditionSubject(check);
+  const isNegated = met === 'false';
   switch (check.form) {
-    case 'always':
-      return `always ${check.text} during ${check.during.text}${budgetText(check.budget)}`;
+    case 'always': {
+      const always = isNegated ? `${text} to stay false` : `always ${text}`;
+      return `${always} during ${check.during.text}${budgetText(check.budget, unmet)}`;
+    }
     case 'never':
-      return `never ${check.text} during ${check.during.text}`;
+      return `${isNegated ? `${text} to stay true` : `never ${text}`} during ${check.during.text}`;
     case 'back':
-      return `${check.text} is true again within ${textOfNs(check.withinNs)} of ${windowEdgeText(check.of, textOfNs)}`;
     case 'eventually': {
-      const hold = check.holdNs > 0 ? `, for ${textOfNs(check.holdNs)}` : '';
-      const within = textOfNs(check.withinNs);
-      return `eventually ${check.text} within ${within} of ${windowEdgeText(check.of, textOfNs)}${hold}`;
+      const change = check.form === 'back' ? `be ${met} again` : `become ${met}`;
+      const hold = check.holdNs > 0 ? `, and to stay ${met} for ${textOfNs(check.holdNs)}` : '';
+      return `${text} to ${change} within ${textOfNs(check.withinNs)} of ${windowEdgeText(check.of, textOfNs)}${hold}`;
     }
     case 'that':
       return `${check.text} at ${windowEdgeText(check.at, textOfNs)}`;
@@ -88,10 +94,10 @@ function expectedText(check: PlannedCheck): string {
   }
 }
 
-function budgetText({ longestNs, totalNs, episodes }: PlannedBudget): string {
+function budgetText({ longestNs, totalNs, episodes }: PlannedBudget, unmet: string): string {
   const parts: string[] = [];
   if (longestNs !== undefined) parts.push(`${textOfNs(longestNs)} per episode`);
   if (totalNs !== undefined) parts.push(`${textOfNs(totalNs)} in total`);
   if (episodes !== undefined) parts.push(countText(episodes, 'episode'));
-  return parts.length === 0 ? '' : `; may be false for at most ${listText(parts)}`;
+  return parts.length === 0 ? '' : `; may be ${unmet} for at most ${listText(parts)}`;
 }

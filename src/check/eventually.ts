@@ -7,6 +7,7 @@ import {
   type CheckContext,
   type Finding,
 } from './check-context.ts';
+import { conditionSubject } from './condition-subject.ts';
 import type { BudgetUse } from './result.ts';
 import { nextFaultEdge } from './run-times.ts';
 import { isInDoubt, resolutionOf, spansWhere, stretchesOf, type Span } from './truth.ts';
@@ -108,8 +109,9 @@ function conclude(
 ): Pick<Finding, 'outcome' | 'observed' | 'margin' | 'notes'> {
   const { observed, allowed, resolution } = use;
   const margin = observed === null ? null : allowed - observed;
+  const hasGaps = perhapsNs !== null && perhapsNs <= allowed;
   const result = {
-    observed: saidText(check, observed, leftover),
+    observed: saidText(check, observed, leftover, hasGaps),
     margin: margin === null ? null : ({ of: 'within', unit: 'ns', value: margin } as const),
   };
   if (margin !== null && observed !== 0 && isInDoubt(margin, resolution)) {
@@ -117,7 +119,7 @@ function conclude(
     return { ...result, outcome: 'inconclusive', notes };
   }
   if (margin !== null && margin >= 0) return { ...result, outcome: 'pass', notes: [] };
-  if (perhapsNs !== null && perhapsNs <= allowed) {
+  if (hasGaps) {
     return {
       ...result,
       outcome: 'inconclusive',
@@ -131,21 +133,25 @@ function conclude(
 }
 
 function saidText(
-  { text, holdNs }: Eventually,
+  check: Eventually,
   observed: number | null,
   leftover: Leftover | undefined,
+  hasGaps: boolean,
 ): string {
-  const never = holdNs > 0 ? `never stayed true for ${textOfNs(holdNs)}` : 'never became true';
+  const { text, met, unmet } = conditionSubject(check);
+  const never =
+    check.holdNs > 0 ? `never stayed ${met} for ${textOfNs(check.holdNs)}` : `never became ${met}`;
+  const caveat = hasGaps ? ' while it had a value' : '';
   if (leftover !== undefined) {
-    const first = `${text} was still true for the first ${textOfNs(leftover.lastedNs)}, then false, and`;
+    const first = `${text} was still ${met} for the first ${textOfNs(leftover.lastedNs)}, then ${unmet}, and`;
     return observed === null
-      ? `${first} ${never} again`
-      : `${first} true again after ${textOfNs(observed)}`;
+      ? `${first} ${never} again${caveat}`
+      : `${first} ${met} again after ${textOfNs(observed)}`;
   }
-  if (observed === null) return `${text} ${never}`;
+  if (observed === null) return `${text} ${never}${caveat}`;
   return observed === 0
-    ? `${text} was true from the start`
-    : `${text} became true after ${textOfNs(observed)}`;
+    ? `${text} was ${met} from the start`
+    : `${text} became ${met} after ${textOfNs(observed)}`;
 }
 
 /** The start of the first stretch after a moment that is long enough. */

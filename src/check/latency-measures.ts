@@ -65,7 +65,9 @@ export function latencyFigure(
   let rank = Math.ceil(n * quantile);
   const picked = sorted.find(({ count }) => (rank -= count) <= 0);
   if (picked === undefined) {
-    const notes = [`${signal.path} has no sample: nothing sent in this window arrived in time`];
+    const notes = [
+      `${signal.path} has no value: no packet or request sent in this window succeeded before its timeout`,
+    ];
     return { value: null, status: 'unknown', unit: '', resolution: null, n, notes };
   }
   const { factor, unit } = shownUnit(planned.expression, context.histories);
@@ -149,8 +151,9 @@ function whyPerSecond(
   return undefined;
 }
 
-function latencySignals(
-  { expression }: PlannedMeasure,
+/** The per-second latency signals of probes that an expression reads. */
+export function latencySignals(
+  { expression }: Pick<PlannedMeasure, 'expression'>,
   { probes }: CheckContext,
 ): readonly LatencySignal[] {
   return [...new Set(signalsOf(expression))].flatMap((path) => {

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { signalsOf } from '../scenario/expression/evaluate.ts';
-import { leftoverNsOf, type CheckContext } from './check-context.ts';
+import { leftoverNsOf, runEndText, type CheckContext } from './check-context.ts';
 import type { RunTimes } from './run-times.ts';
 import type { CheckResult } from './result.ts';
 import { textOfNs, listText } from './words.ts';
@@ -34,7 +34,7 @@ export function judgeSettled(
       observed: 'not known',
       notes: [
         times.ready
-          ? `${times.hasEnd ? `the run ended (${times.reason})` : 'the log ends'} before this check was evaluated`
+          ? `${runEndText(times)} before this check was evaluated`
           : 'the lab never became ready',
       ],
       window: null,

@@ -21,7 +21,7 @@ const HOST_FILE = {
   missing: 'host.ndjson is missing',
   empty: 'host.ndjson is empty',
   cut: 'host.ndjson is truncated',
-  changed: 'host.ndjson was modified after the run',
+  changed: 'host.ndjson does not match its checksum',
 } as const;
 
 function hostFile({ state: { hostFile: state } }: Logs): string | undefined {
@@ -43,7 +43,7 @@ const QUESTIONS: readonly Question[] = [
       if (count('run-ended') === 0) return undefined;
       if (state.damage !== undefined) return state.damage;
       if (count('run-started') > 1 || count('run-ended') > 1) {
-        return 'events.ndjson was modified after the run';
+        return 'events.ndjson differs from what the engine wrote';
       }
       if (!promises(run, 'seal') || state.digest === null || state.hostFile !== 'whole') {
         return undefined;
@@ -51,7 +51,7 @@ const QUESTIONS: readonly Question[] = [
       const ended = host.find((event) => event.type === 'ended');
       if (ended?.events === state.digest) return undefined;
       return typeof ended?.events === 'string'
-        ? 'events.ndjson was modified after the run'
+        ? 'events.ndjson differs from what the engine wrote'
         : 'the engine exited before it recorded the checksum';
     },
   },

@@ -100,7 +100,7 @@ export function outcomeOf({
 }
 
 /** Host problems that have nothing to do with its speed. */
-const NOT_SLOWNESS = /^(?:out of memory|the run was killed|the system clock)/u;
+const NOT_SLOWNESS = /^(?:out of memory|the run was killed|the system clock|lab time stalled)/u;
 
 function hostReason({ problems: [problem = ''], byLab }: HostAxis): string {
   if (NOT_SLOWNESS.test(problem)) return problem;
@@ -171,7 +171,8 @@ function passReason(checks: readonly CheckResult[]): string {
   if (checks.length === 0) return 'the scenario has no checks';
   const known = checks.filter((check) => check.outcome === 'known');
   const total = countText(checks.length, 'check');
-  if (known.length === 0) return checks.length === 1 ? `${total} passed` : `all ${total} passed`;
+  if (known.length === 0)
+    return `${[total, 'both checks'][checks.length - 1] ?? `all ${total}`} passed`;
   const passed = `${String(checks.length - known.length)} of ${total} passed`;
   return `${passed}, ${countText(known.length, 'expected failure')}${expectedFailureNames(known)}`;
 }

@@ -9,6 +9,7 @@ import {
   intervalText,
   isQuiet,
   middleText,
+  renameLines,
   restText,
   runsText,
   scenarioText,
@@ -29,7 +30,7 @@ export function comparisonText(
   { isVerbose = false }: { readonly isVerbose?: boolean } = {},
 ): string {
   const comparison = visibleTexts(written);
-  const { scenarios, onlyBefore, onlyAfter, tolerance, absent = [] } = comparison;
+  const { scenarios, onlyBefore, onlyAfter, tolerance, absent = [], renamed = [] } = comparison;
   const all = scenarios.map((one) => ({ one, sorted: sortFigures(one, tolerance) }));
   const shown = all.filter(({ one, sorted }) => isVerbose || !isQuiet(one, sorted));
   const isBad = ({ sorted }: (typeof all)[number]): boolean =>
@@ -40,11 +41,15 @@ export function comparisonText(
   const quiet = all.filter((each) => !shown.includes(each)).map(({ one }) => scenarioText(one));
   const rest = [
     ...absent.map(({ scenario, what, why }) => `? ${scenario === '' ? what : scenario}: ${why}`),
-    ...(quiet.length > 0 ? [`no significant change   ${quiet.join(', ')}`] : []),
-    ...(onlyBefore.length > 0 ? [`only before   ${onlyBefore.map(scenarioText).join(', ')}`] : []),
-    ...(onlyAfter.length > 0 ? [`only after   ${onlyAfter.map(scenarioText).join(', ')}`] : []),
+    ...(quiet.length > 0 ? [`no significant change: ${quiet.join(', ')}`] : []),
+    ...(onlyBefore.length > 0
+      ? [`only in the earlier runs: ${onlyBefore.map(scenarioText).join(', ')}`]
+      : []),
+    ...(onlyAfter.length > 0
+      ? [`only in the later runs: ${onlyAfter.map(scenarioText).join(', ')}`]
+      : []),
   ];
-  return `${[[headlineText(comparison)], ...blocks, rest]
+  return `${[[headlineText(comparison)], ...blocks, rest, renameLines(renamed)]
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n')}\n`;

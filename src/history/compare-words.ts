@@ -5,6 +5,7 @@ import { measureText } from '../report/figures.ts';
 import { isOrdered, toleratedOf } from './compared-measures.ts';
 import type { CheckCount, ComparedCheck, ComparedMeasure, ComparedRuns } from './comparison.ts';
 import type { ComparedScenario, Comparison, Figure, ScenarioName, Value } from './comparison.ts';
+import type { RenamedCheck } from './comparison.ts';
 
 /** What a comparison says, the same on a terminal and on a page. */
 
@@ -13,7 +14,19 @@ export function scenarioText({ scenario, variant }: ScenarioName): string {
   return [scenario, ...variant].join(', ');
 }
 
-const RESULT_WORDS: Readonly<Record<string, string>> = {
+/** 'flaky-wan: "old name" → "new name"' */
+export function renameText(rename: RenamedCheck): string {
+  const matched = listText(rename.matched.map((name) => `"${name}"`));
+  return `${scenarioText(rename)}: ${matched} → "${rename.name}"`;
+}
+
+/** The terminal block that lists the checks matched through `formerly`. Empty if there are none. */
+export function renameLines(renamed: readonly RenamedCheck[]): readonly string[] {
+  if (renamed.length === 0) return [];
+  return ["checks matched through 'formerly':", ...renamed.map((one) => `  ${renameText(one)}`)];
+}
+
+export const RESULT_WORDS: Readonly<Record<string, string>> = {
   pass: 'passed',
   fail: 'failed',
   'not-clean': 'with failed cleanup',
@@ -81,8 +94,7 @@ function checkText({ held, failed, known }: CheckCount): string {
   const all = held + failed + known;
   if (all === 0) return 'no result';
   const count = failed + known;
-  const runs = (n: number): string =>
-    all === 1 ? 'the only run' : `${String(n)} of ${String(all)} runs`;
+  const runs = (n: number): string => (all === 1 ? '1 run' : `${String(n)} of ${String(all)} runs`);
   if (count === 0) return `passed in ${runs(all)}`;
   return `${failed === 0 ? 'failed as expected' : 'failed'} in ${runs(count)}`;
 }
@@ -226,9 +238,9 @@ const CHANGE_NOUNS: Readonly<Record<Way, string>> = {
 export function restText({ unmoved, equal, open, unknown }: Sorted, tolerance: number): string {
   const parts = [
     ...(unmoved > 0 ? [`${String(unmoved)} within the ${percentText(tolerance)} tolerance`] : []),
-    ...(equal > 0 ? [`${String(equal)} similar but with too few runs`] : []),
+    ...(equal > 0 ? [`${String(equal)} with too few runs to tell`] : []),
     ...(open > 0 ? [`${String(open)} with no significant change`] : []),
-    ...(unknown > 0 ? [`${String(unknown)} with no data on one side`] : []),
+    ...(unknown > 0 ? [`${String(unknown)} with no result before or after`] : []),
   ];
   return parts.length === 0 ? '' : `other checks and measures: ${parts.join(', ')}`;
 }

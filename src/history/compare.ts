@@ -4,7 +4,7 @@ import { comparedMeasures } from './compared-measures.ts';
 import type { ComparedRuns, ComparedScenario, Comparison, ScenarioName } from './comparison.ts';
 import { variantKey } from './latest-results.ts';
 import { missingEvidence, withoutRedefined } from './missing-evidence.ts';
-import { checkRenamer } from './renamed-checks.ts';
+import { checkRenamer, renamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 import { withSignificance } from './significance.ts';
 import { unrepeatable } from './unrepeatable.ts';
@@ -30,12 +30,14 @@ export function compareRuns(before: Runs, after: Runs, { tolerance }: CompareOpt
     const earlier = old.get(key);
     return earlier === undefined ? [] : [compareScenario(earlier, later, tolerance)];
   });
+  const renames = renamedChecks([...before, ...after]);
   return {
     schema: 'chaos.compare/1',
     tolerance,
     scenarios: withSignificance(pairs, tolerance),
     onlyBefore: onlyIn(old, young),
     onlyAfter: onlyIn(young, old),
+    ...(renames.length > 0 && { renamed: renames }),
   };
 }
 

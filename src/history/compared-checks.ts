@@ -4,9 +4,9 @@ import { isConclusive, type RunEntry } from './run-entry.ts';
 
 type CheckOutcome = 'pass' | 'fail' | 'known';
 
-/** Results that are compared like checks although the scenario does not declare them. */
-const CLEAN = 'chaos cleans up after the run';
-const PASSES = 'the run has no failure outside its checks';
+/** Results that are compared like checks although the scenario does not declare them. The names are part of the JSON output. */
+const CLEAN = 'nothing is left behind on the machine';
+const PASSES = 'the run fails only by its checks';
 
 /** The failure rate of every check before and after, not yet tested for significance. */
 export function comparedChecks(

@@ -14,6 +14,15 @@ export interface Comparison {
   readonly onlyAfter: readonly ScenarioName[];
   /** later runs that could not run, and records that cannot be read */
   readonly absent?: readonly (MissingEvidence & { readonly scenario: string })[];
+  /** Checks that were matched through `formerly`. Absent if there are none. */
+  readonly renamed?: readonly RenamedCheck[];
+}
+
+export interface RenamedCheck extends ScenarioName {
+  /** The name under which the check is compared. */
+  readonly name: string;
+  /** The other names that the check has in the compared runs. */
+  readonly matched: readonly string[];
 }
 
 export interface ScenarioName {

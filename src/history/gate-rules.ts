@@ -73,7 +73,7 @@ export function measureObjection(
   if (judged === 'moved' || worst <= MARGIN_IN_TOLERANCES * tolerated) return undefined;
   const runs = `${String(before.length)} before, ${String(after.length)} now`;
   const margin = percentText(MARGIN_IN_TOLERANCES * tolerance);
-  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin}; ${seedsText(measure)}`;
+  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${seedsText(measure)}`;
   return { kind: 'imprecise', why };
 }
 

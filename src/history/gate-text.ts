@@ -1,5 +1,6 @@
 import { countText } from '../check/words.ts';
 import { visibleTexts } from '../report/visible-texts.ts';
+import { renameLines } from './compare-words.ts';
 import type { Finding, Gate, RunSet } from './gate.ts';
 
 const HEADLINES: Readonly<Record<Gate['outcome'], string>> = {
@@ -17,16 +18,16 @@ export function comparedText(baseline: RunSet, candidate: RunSet): string {
   return `tested    ${describe(candidate)}\nbaseline  ${describe(baseline)}\n`;
 }
 
-/** For a terminal: why the gate is shut, and nothing where it is open. */
+/** For a terminal: the outcome, its reasons, and the failures and renames that the gate accepted. */
 export function gateText(written: Gate): string {
-  const { outcome, worse, unknown } = visibleTexts(written);
+  const gate = visibleTexts(written);
+  const { outcome, worse, unknown, stillFailing, expectedFailures, renamed } = gate;
   const lines = (mark: string, finds: readonly Finding[]): string[] =>
-    finds.flatMap(({ scenario, what, why }) => [
-      `${mark} ${[scenario, what].filter((text) => text !== '').join(': ')}`,
-      `    ${why}`,
-    ]);
+    finds.flatMap((finding) => [`${mark} ${subjectText(finding)}`, `    ${finding.why}`]);
+  const accepted = (title: string, finds: readonly Finding[]): string[] =>
+    finds.length === 0 ? [] : [title, ...lines('~', finds)];
   const blocks = [
-    [HEADLINES[outcome]],
+    [`${HEADLINES[outcome]}${outcome === 'nothing-worse' ? acceptedText(gate) : ''}`],
     lines('✗', worse),
     outcome === 'worse' && unknown.length > 0
       ? [
@@ -34,9 +35,31 @@ export function gateText(written: Gate): string {
           ...lines('?', unknown),
         ]
       : lines('?', unknown),
+    accepted('still failing, as in the baseline:', stillFailing),
+    accepted('expected failures, which never fail the gate:', expectedFailures),
+    renameLines(renamed),
   ];
   return `${blocks
     .filter((block) => block.length > 0)
     .map((block) => block.join('\n'))
     .join('\n\n')}\n`;
+}
+
+/** ' (1 check still fails, as in the baseline; 2 expected failures)' */
+function acceptedText({ stillFailing, expectedFailures }: Gate): string {
+  const failing = countText(stillFailing.length, 'check still fails', 'checks still fail');
+  const parts = [
+    ...(stillFailing.length > 0 ? [`${failing}, as in the baseline`] : []),
+    ...(expectedFailures.length > 0
+      ? [countText(expectedFailures.length, 'expected failure')]
+      : []),
+  ];
+  return parts.length === 0 ? '' : ` (${parts.join('; ')})`;
+}
+
+/** Findings about a whole scenario must not look like findings about a check named "scenario" or "runs". */
+function subjectText({ scenario, what }: Finding): string {
+  if (scenario === '') return what;
+  if (what === 'scenario') return `scenario ${scenario}`;
+  return what === 'runs' || what === 'baseline' ? `${what} of ${scenario}` : `${scenario}: ${what}`;
 }

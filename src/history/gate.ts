@@ -1,15 +1,15 @@
 import { countText } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
 import { compareRuns, runsByScenario, type CompareOptions } from './compare.ts';
-import { scenarioText } from './compare-words.ts';
-import type { Comparison } from './comparison.ts';
+import { checkChangeText, scenarioText } from './compare-words.ts';
+import type { CheckCount, Comparison, RenamedCheck } from './comparison.ts';
 import { checkObjection, measureObjection, type Objection } from './gate-rules.ts';
 import { lastingRegressions } from './lasting-regressions.ts';
 import { variantKey } from './latest-results.ts';
 import { inconclusiveRuns } from './missing-evidence.ts';
 import { newestNight } from './nights.ts';
 import type { NotRun } from './page-data.ts';
-import { checkRenamer } from './renamed-checks.ts';
+import { checkRenamer, renamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 
 /** One regression is enough for 'worse', even if other results are unknown. */
@@ -18,6 +18,12 @@ export interface Gate {
   readonly worse: readonly Finding[];
   /** the results for which there is no evidence that they are as good as the baseline */
   readonly unknown: readonly Finding[];
+  /** Checks that fail, but not more often than in the baseline. They do not affect the outcome. */
+  readonly stillFailing: readonly Finding[];
+  /** Checks that fail and are marked with `known`. They do not affect the outcome. */
+  readonly expectedFailures: readonly Finding[];
+  /** Checks that were matched through `formerly`. */
+  readonly renamed: readonly RenamedCheck[];
 }
 
 export interface Finding {
@@ -47,7 +53,8 @@ export function gateOf(
 ): Gate {
   const earlier = withoutCandidate(givenBaseline, givenCandidate);
   // Renames are resolved over all runs, because the rules below also compare single batches.
-  const renamed = checkRenamer([...earlier.runs, ...givenCandidate.runs]);
+  const allRuns = [...earlier.runs, ...givenCandidate.runs];
+  const renamed = checkRenamer(allRuns);
   const baseline = { ...earlier, runs: earlier.runs.map(renamed) };
   const candidate = { ...givenCandidate, runs: givenCandidate.runs.map(renamed) };
   const comparison = compareRuns(baseline.runs, candidate.runs, options);
@@ -71,8 +78,34 @@ export function gateOf(
     ...incompleteScenarios(comparison),
     ...findings(false),
   ];
-  if (worse.length > 0) return { outcome: 'worse', worse, unknown };
-  return { outcome: unknown.length > 0 ? 'unknown' : 'nothing-worse', worse, unknown };
+  const reported = new Set(objected.map(placeOf));
+  const accepted = (isWanted: (after: CheckCount) => boolean): readonly Finding[] =>
+    checksWhere(comparison, isWanted).filter((finding) => !reported.has(placeOf(finding)));
+  const details = {
+    worse,
+    unknown,
+    stillFailing: accepted(({ failed }) => failed > 0),
+    expectedFailures: accepted(({ failed, known }) => failed === 0 && known > 0),
+    renamed: renamedChecks(allRuns),
+  };
+  if (worse.length > 0) return { outcome: 'worse', ...details };
+  return { outcome: unknown.length > 0 ? 'unknown' : 'nothing-worse', ...details };
+}
+
+/** Selects checks by their results in the tested runs. */
+function checksWhere(
+  { scenarios }: Comparison,
+  isWanted: (after: CheckCount) => boolean,
+): readonly Finding[] {
+  return scenarios.flatMap((one) =>
+    one.checks
+      .filter(({ after }) => isWanted(after))
+      .map((check) => ({
+        scenario: scenarioText(one),
+        what: check.name,
+        why: checkChangeText(check),
+      })),
+  );
 }
 
 /** A run is no evidence for itself. Only a scenario whose runs all pass may be its own baseline. */

@@ -38,11 +38,13 @@ export function headlineOf(
     PROBLEMS.find(({ is }) => own.some(({ state }) => is(state))),
   );
   const total = countText(scenarios.length, 'scenario');
+  const noun = scenarios.length === 1 ? 'scenario ' : `of ${total} `;
   const problems = PROBLEMS.filter((problem) => worst.includes(problem)).map((problem, i) => {
     const count = worst.filter((one) => one === problem).length;
-    return `${String(count)} ${i === 0 ? `of ${total} ` : ''}${problem.words}`;
+    return `${String(count)} ${i === 0 ? noun : ''}${problem.words}`;
   });
-  const passing = scenarios.length === 1 ? 'The scenario passes' : `All ${total} pass`;
+  const passing =
+    ['The scenario passes', 'Both scenarios pass'][scenarios.length - 1] ?? `All ${total} pass`;
   const parts = problems.length > 0 ? problems : [passing];
   const isFailing = results.some(({ state }) => isBad(state));
   return {

@@ -88,12 +88,26 @@ function missingChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
   const decided = new Map(after.map((run) => [run, outcomesOf(run)]));
   return [...names].flatMap((what) => {
     const undecided = after.filter(has(what)).filter((run) => decided.get(run)?.has(what) !== true);
-    const why =
-      undecided.length > 0
-        ? `inconclusive in ${String(undecided.length)} of ${countText(after.length, 'run')}`
-        : whyAbsent(before, after, has(what));
-    return why === undefined ? [] : [{ what, why }];
+    if (undecided.length > 0) {
+      const why = `inconclusive in ${String(undecided.length)} of ${countText(after.length, 'run')}`;
+      return [{ what, why }];
+    }
+    const why = whyAbsent(before, after, has(what));
+    if (why === undefined) return [];
+    return [{ what, why: mayBeRenamed(what, before, after) ? `${why}. ${RENAME_HINT}` : why }];
   });
+}
+
+const RENAME_HINT = "If you renamed the check, put its old name under 'formerly' in the scenario.";
+
+/** Whether a check is gone, no `formerly` names it, and another check has appeared since it last ran. */
+function mayBeRenamed(name: string, before: Runs, after: Runs): boolean {
+  const now = after.flatMap(({ checks }) => checks);
+  if (now.some((check) => check.name === name || check.formerly?.includes(name) === true))
+    return false;
+  const last = before.findLast(({ checks }) => checks.some((check) => check.name === name));
+  const earlier = new Set(last?.checks.map((check) => check.name));
+  return now.some((check) => !earlier.has(check.name));
 }
 
 /** A check or a measure may exist for some seeds only, so the shares of runs that have it are compared. */

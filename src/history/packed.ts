@@ -24,6 +24,8 @@ export interface PackedHistory {
   readonly tables: readonly string[];
   /** older runs, which are not in the page */
   readonly leftOut: number;
+  /** The indexes of the runs that `chaos replay` made. */
+  readonly replays: readonly number[];
 }
 
 /** The names say an index in the lists above, or the figure itself; -1: none. */
@@ -131,6 +133,7 @@ export function packHistory(data: HistoryData): PackedHistory {
     notRun: packedNotRun,
     tables,
     leftOut: all.length - runs.length,
+    replays: runs.flatMap(({ isReplay }, i) => (isReplay === true ? [i] : [])),
   };
 }
 

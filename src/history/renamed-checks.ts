@@ -1,6 +1,6 @@
 import { listText } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
-import type { MissingEvidence } from './comparison.ts';
+import type { MissingEvidence, RenamedCheck } from './comparison.ts';
 import { variantKey } from './latest-results.ts';
 import type { EntryCheck, RunEntry } from './run-entry.ts';
 
@@ -37,6 +37,19 @@ export function checkRenamer(runs: Runs): (run: RunEntry) => RunEntry {
     });
     return { ...run, checks };
   };
+}
+
+/** Lists the checks to which `checkRenamer` gives the results of another name, so that a wrong `formerly` is visible. */
+export function renamedChecks(runs: Runs): readonly RenamedCheck[] {
+  return [...groupBy(runs, variantKey).values()].flatMap((own) => {
+    const { scenario, variant } = own[0]!;
+    const used = new Set(own.flatMap(({ checks }) => checks.map(({ name }) => name)));
+    return renamesOf(own).flatMap(({ names, current, ambiguous }) => {
+      const matched = [...used].filter((name) => name !== current && names.has(name));
+      const isMatched = ambiguous.length === 0 && matched.length > 0;
+      return isMatched ? [{ scenario, variant, name: current, matched }] : [];
+    });
+  });
 }
 
 /**

@@ -110,23 +110,25 @@ function momentAt(t: number): string {
 function eventLines(source: ExcerptSource): readonly Line[] {
   const last = new Map<string, string>();
   return source.events.flatMap((event): Line[] => {
-    if (event.type === 'signal') return [signalLine(event, last, source)];
+    if (event.type === 'signal') return signalLines(event, last, source);
     const text = describe(event);
     return text === undefined ? [] : [{ t: event.t, rank: 0, text }];
   });
 }
 
-function signalLine(
+function signalLines(
   event: RunEvent & { readonly type: 'signal' },
   last: Map<string, string>,
   { histories, signals }: ExcerptSource,
-): Line {
+): Line[] {
   const { signal } = event;
   const value = shownValue(event.value, histories.get(signal));
   const before = last.get(signal);
+  // A change that is too small to show would read "0 ms -> 0 ms".
+  if (value === before) return [];
   last.set(signal, value);
   const text = `signal ${signal}: ${before === undefined ? '' : `${before} -> `}${value}`;
-  return { t: event.since ?? event.t, rank: signals.includes(signal) ? 0 : 2, signal, text };
+  return [{ t: event.since ?? event.t, rank: signals.includes(signal) ? 0 : 2, signal, text }];
 }
 
 function describe(event: RunEvent): string | undefined {

@@ -24,10 +24,10 @@ export function marginText(margin: ReportCheck['margin']): string {
   return `${sign}${msText(margin.value)}${of}`;
 }
 
-/** '61.2 s .. 69.3 s' */
+/** '61.2 s to 69.3 s' */
 export function spanMsText({ fromMs, toMs }: ReportSpan): string {
   const at = (ms: number): string => `${trimmed(ms / 1e3, 2)} s`;
-  return fromMs === toMs ? at(fromMs) : `${at(fromMs)} .. ${at(toMs)}`;
+  return fromMs === toMs ? at(fromMs) : `${at(fromMs)} to ${at(toMs)}`;
 }
 
 /** The first few violations, and how many more. */

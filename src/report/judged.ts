@@ -1,8 +1,33 @@
+import type { ReportDose } from './report.ts';
+
 /** What people read of how the dose of a fault was judged. */
-export const JUDGED = {
+const JUDGED = {
   'as-asked': 'matches',
   off: 'does not match',
   'nothing-met-it': 'no traffic',
   'not-counted': 'not measured',
   'not-reached': 'limit not reached',
 } as const;
+
+/** Labels for the quantities whose stored name does not say what is counted. */
+const EFFECTS: Readonly<Record<string, string>> = {
+  cut: 'loss',
+  carrier: 'carrier removed',
+  duplicate: 'duplicates',
+  sent: 'send rate',
+  heeded: 'accepted by receivers',
+  impair: 'loss',
+  joined: 'looped packets',
+  refused: 'rejections sent',
+};
+
+export function effectText({ quantity }: Pick<ReportDose, 'quantity'>): string {
+  return EFFECTS[quantity] ?? quantity;
+}
+
+export function verificationText({
+  quantity,
+  judged,
+}: Pick<ReportDose, 'quantity' | 'judged'>): string {
+  return quantity === 'carrier' ? 'no packets to measure' : JUDGED[judged];
+}

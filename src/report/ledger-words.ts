@@ -48,7 +48,7 @@ function lossSentences(account: LedgerAccount): string[] {
 /** More of them are summed up by member. */
 const MOST_TAKERS = 5;
 
-/** ': db-2 accepted 135 of them (8 s .. 35 s), db-1 accepted 302 (45 s .. 105 s)' */
+/** ': db-2 accepted 135 of them (8 s to 35 s), db-1 accepted 302 (45 s to 105 s)' */
 function takersText({ takers, divided }: LostRecords): string {
   const shown = takers.length > MOST_TAKERS ? byMember(takers) : takers;
   const [first, ...others] = shown;
@@ -85,7 +85,7 @@ function byMember(takers: readonly Taken[]): readonly TakenTimes[] {
 function timesText({ fromNs, toNs, times = 1 }: TakenTimes): string {
   const [from, to] = [secondsText(fromNs), secondsText(toNs)];
   if (times > 1) return `in ${String(times)} periods between ${from} and ${to}`;
-  return from === to ? `at ${from}` : `${from} .. ${to}`;
+  return from === to ? `at ${from}` : `${from} to ${to}`;
 }
 
 function secondsText(ns: number): string {

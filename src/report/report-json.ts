@@ -279,8 +279,10 @@ function notesOf(
   }
   const lost = events.filter((event) => event.type === 'gap');
   for (const gap of lost) {
-    const when = `${String(toMs(gap.since))} .. ${String(toMs(gap.t))} ms`;
-    notes.push(`Lost ${countText(gap.lost, 'record')} from ${gap.source} at ${when}.`);
+    const when = `${String(toMs(gap.since))} to ${String(toMs(gap.t))} ms`;
+    notes.push(
+      `Lost ${countText(gap.lost, 'record')} from ${gap.source} in the period from ${when}.`,
+    );
   }
   return [...new Set(notes)];
 }

@@ -60,7 +60,9 @@ function summaryText(
   if (last === null && changes === 0) return 'no data';
   const end = last === null ? 'unknown at the end' : `${valueText(last)} at the end`;
   const span =
-    min === null || max === null || min === max ? '' : `${valueText(min)} .. ${valueText(max)}, `;
+    min === null || max === null || min === max
+      ? ''
+      : `range ${valueText(min)} to ${valueText(max)}, `;
   return changes === 0
     ? `always ${valueText(last)}`
     : `${span}${countText(changes, 'change')}, ${end}`;

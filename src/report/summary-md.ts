@@ -27,7 +27,7 @@ import {
 import { markup } from './markup.ts';
 import { measureGrid } from './measure-grid.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
-import { JUDGED } from './judged.ts';
+import { effectText, verificationText } from './judged.ts';
 import { chainLines } from './chain/chain-lines.ts';
 
 export const ICONS = {
@@ -146,15 +146,15 @@ function doses(report: Report): string {
       fault.id,
       fault.kind,
       dose.way,
-      dose.quantity,
+      effectText(dose),
       doseText(dose.quantity, dose.asked),
       gotText(dose),
       String(framesOf(dose)),
-      JUDGED[dose.judged],
+      verificationText(dose),
     ]);
   });
   return markdownTable(
-    ['fault', 'kind', 'target', 'quantity', 'configured', 'measured', 'n', 'verification'],
+    ['fault', 'kind', 'target', 'effect', 'configured', 'measured', 'n', 'verification'],
     rows,
   );
 }

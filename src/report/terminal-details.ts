@@ -11,7 +11,7 @@ import {
   resolutionText,
   whenText,
 } from './figures.ts';
-import { JUDGED } from './judged.ts';
+import { effectText, verificationText } from './judged.ts';
 import {
   labeled,
   MARKS,
@@ -114,7 +114,7 @@ function checkLines(check: ReportCheck, paint: Paint): string[] {
   row('observed', check.observed);
   const spent = check.budget.filter((use) => use.allowed > 0);
   if (check.outcome !== 'inconclusive' || check.margin !== null) {
-    row('limits', budgetText(spent));
+    row('measured', budgetText(spent));
     row('margin', marginText(check.margin));
   }
   row('when', whenText(check.violations));
@@ -174,10 +174,14 @@ function doseLines(report: Report): string[] {
     return doses.map((dose) => [
       fault.id,
       dose.way,
-      `${dose.quantity}: configured ${doseText(dose.quantity, dose.asked)}`,
-      `measured ${gotText(dose)}`,
-      `n = ${String(framesOf(dose))}`,
-      dose.judged === 'as-asked' ? '' : JUDGED[dose.judged],
+      ...(dose.quantity === 'carrier'
+        ? [effectText(dose), '', '']
+        : [
+            `${effectText(dose)}: configured ${doseText(dose.quantity, dose.asked)}`,
+            `measured ${gotText(dose)}`,
+            `n = ${String(framesOf(dose))}`,
+          ]),
+      dose.judged === 'as-asked' ? '' : verificationText(dose),
     ]);
   });
   return columns(rows, ['left']).map((line) => `  ${printable(line)}`);

@@ -1,4 +1,5 @@
 import type { CheckResult, RunResult } from '../check/result.ts';
+import { countText, listText } from '../check/words.ts';
 import { ChaosError } from '../errors.ts';
 import { nearName } from '../scenario/near-name.ts';
 
@@ -11,10 +12,24 @@ export function failedCheck({ checks }: RunResult, name: string | undefined): Ch
   const failed = checks.filter(({ outcome }) => outcome === 'fail' || outcome === 'known');
   const [first] = failed;
   if (first === undefined) throw new ChaosError('usage', 'no check failed in this run');
-  const hint = `failed checks: ${failed.map((check) => JSON.stringify(check.name)).join(', ')}`;
+  const groups = [
+    { outcome: 'fail', one: 'failed check', many: 'failed checks' },
+    { outcome: 'known', one: 'expected failure', many: 'expected failures' },
+  ]
+    .map((group) => ({
+      ...group,
+      names: failed
+        .filter(({ outcome }) => outcome === group.outcome)
+        .map((check) => JSON.stringify(check.name)),
+    }))
+    .filter(({ names }) => names.length > 0);
+  const hint = groups.map(({ many, names }) => `${many}: ${names.join(', ')}`).join('; ');
   if (name === undefined) {
     if (failed.length === 1) return first;
-    throw new ChaosError('usage', `${failed.length} checks failed: name the check to explain`, {
+    const counts = listText(
+      groups.map(({ one, many, names }) => countText(names.length, one, many)),
+    );
+    throw new ChaosError('usage', `this run has ${counts}: name the check to explain`, {
       hint,
     });
   }

@@ -6,7 +6,7 @@ import { explainFailure, type Explanation } from '../../runner/explain-failure.t
 import { readFailure, type Failure } from '../../runner/read/failure.ts';
 import { thisMachine } from '../../runner/run.ts';
 import { NotCleanError, TrialRuns } from '../../runner/trial-runs.ts';
-import { tallyText, trialName } from '../../why/finding-text.ts';
+import { OUTCOME_TEXTS, tallyText, trialName } from '../../why/finding-text.ts';
 import { worstSample, type Sample } from '../../why/trial.ts';
 import { defineCommand, type Command } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
@@ -54,7 +54,7 @@ export const command: Command = defineCommand({
     tries: {
       type: 'string',
       value: 'N',
-      about: 'number of runs without the failure that prove it is gone (default: 3)',
+      about: 'number of runs that must pass without a step (default: 3)',
     },
     json: { type: 'boolean', about: 'print the answer and all runs as JSON' },
     quiet: { type: 'boolean', about: 'do not show progress' },
@@ -84,7 +84,7 @@ export const command: Command = defineCommand({
         runs,
         tries,
         (trial, { directory, outcome }) => {
-          say(`  run ${basename(directory)}, ${trial}: ${outcome}`);
+          say(`  run ${basename(directory)}, ${trial}: ${OUTCOME_TEXTS[outcome]}`);
         },
       );
       io.out(json ? jsonText(explanation) : explanationText(explanation, failure));
@@ -107,7 +107,11 @@ function explanationText({ sentences, repeat, trials }: Explanation, { pinned }:
     observed,
   ];
   const rows = table([
-    ['unchanged', `${repeat.outcome}${repeat.sameBytes ? ', identical' : ''}`, ...evidence(repeat)],
+    [
+      'unchanged',
+      `${OUTCOME_TEXTS[repeat.outcome]}${repeat.sameBytes ? ', identical' : ''}`,
+      ...evidence(repeat),
+    ],
     ...trials.map((trial) => [
       trialName(trial.without, pinned),
       tallyText(trial),

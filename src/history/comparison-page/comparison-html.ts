@@ -11,6 +11,8 @@ import {
   intervalText,
   isQuiet,
   middleText,
+  renameText,
+  RESULT_WORDS,
   runsText,
   scenarioText,
   seedsText,
@@ -38,7 +40,7 @@ export interface ComparisonPage {
 /** Side by side, as one file without a script. */
 export function comparisonHtml(page: ComparisonPage): string {
   const comparison = visibleTexts(page.comparison);
-  const { scenarios, tolerance, onlyBefore, onlyAfter, absent = [] } = comparison;
+  const { scenarios, tolerance, onlyBefore, onlyAfter, absent = [], renamed = [] } = comparison;
   const all = scenarios.map((one) => ({ one, sorted: sortFigures(one, tolerance) }));
   const worse = ({ sorted }: (typeof all)[number]): number =>
     [...sorted.checks, ...sorted.measures].filter(({ way }) => way === 'worse').length;
@@ -53,8 +55,9 @@ export function comparisonHtml(page: ComparisonPage): string {
       'No result',
       absent.map(({ scenario, what, why }) => `${scenario === '' ? what : scenario}: ${why}`),
     ],
-    ['Only before', onlyBefore.map(scenarioText)],
-    ['Only after', onlyAfter.map(scenarioText)],
+    ['Only in the earlier runs', onlyBefore.map(scenarioText)],
+    ['Only in the later runs', onlyAfter.map(scenarioText)],
+    ['Checks matched through “formerly”', renamed.map(renameText)],
   ] as const;
   return `<!doctype html>
 <html lang="en">
@@ -125,7 +128,7 @@ ${others.length === 0 ? '' : `<details><summary>${countText(others.length, 'othe
 /** A link to each report, by its seed. */
 function runsHtml({ runs }: ComparedRuns, { path }: ComparedPlace): string {
   const links = runs.map(({ seed, outcome, directory, report }) => {
-    const name = `seed ${String(seed)}: ${outcome}`;
+    const name = `seed ${String(seed)}: ${RESULT_WORDS[outcome] ?? outcome}`;
     const label = `class="${outcome}" title="${name}" aria-label="${name}"`;
     if (report === null)
       return `<li><span class="${outcome}" title="${name}">${String(seed)}</span></li>`;

@@ -127,7 +127,7 @@ function Seeds({ group, name }: GroupProps & { readonly name: string }) {
 }
 
 function SeedLink({ run, name }: { readonly run: PageRun; readonly name: string }) {
-  const seed = `seed ${String(run.seed)}`;
+  const seed = `seed ${String(run.seed)}${history.value.replays.includes(run.index) ? ' (replay)' : ''}`;
   if (run.href === null) {
     return <span class="dim">{run.outcome === 'unfinished' ? seed : `${seed} (removed)`}</span>;
   }

@@ -18,7 +18,7 @@ function Brand() {
     <p class="brand">
       <span class="mark" aria-hidden="true" /> chaos <span class="sep">/</span>{' '}
       {filter.value.scenario === '' ? (
-        countText(history.value.runs.length, 'run')
+        `${countText(history.value.runs.length, 'run')} in total`
       ) : (
         <a href="#">all scenarios</a>
       )}

@@ -1,7 +1,8 @@
 import { blamedSignals } from '../../check/blame.ts';
 import type { CheckResult } from '../../check/result.ts';
 import { lastStepAt, ownerOf, valueAt, type SignalHistory } from '../../check/signal-history.ts';
-import type { Span } from '../../check/truth.ts';
+import { spansWhere, stretchesOf, type Span } from '../../check/truth.ts';
+import { resolveEdge } from '../../check/windows.ts';
 import { textOfNs } from '../../check/words.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
 import type { WatchKind } from '../../observe/observer.ts';
@@ -29,11 +30,12 @@ export function chainOf(check: CheckResult, source: ChainSource): ReportChain | 
   const blamed = blamedAt(violation, check, source);
   const origin = firstOrigin(blamed, source);
   const outage = origin ?? { fromNs: onsetNs(violation, blamed), toNs: violation.toNs };
+  const tooShort = tooShortHold(violation, check, source);
   const span = {
     fromNs: leadInNs(outage.fromNs, source),
     toNs:
       origin === undefined
-        ? violation.toNs
+        ? Math.max(violation.toNs, tooShort?.toNs ?? 0)
         : Math.min(origin.causesUntilNs, source.context.times.endNs),
   };
   const steps = stepEvents(span, source).map((event): Told => ({ ...event, type: 'step' }));
@@ -56,7 +58,7 @@ export function chainOf(check: CheckResult, source: ChainSource): ReportChain | 
   ];
   const ofOrigin = origin?.events.map((event): Told => ({ ...event, type: 'seen', by: origin.by }));
   return {
-    events: [...kept, ...(ofOrigin ?? []), ...checkEvents(check, violation, blamed)]
+    events: [...kept, ...(ofOrigin ?? []), ...checkEvents(check, violation, blamed, tooShort)]
       .sort((a, b) => a.atNs - b.atNs)
       .map(({ atNs, type, by, text }) => ({
         atMs: Math.round(atNs) / 1e6,
@@ -66,6 +68,26 @@ export function chainOf(check: CheckResult, source: ChainSource): ReportChain | 
       })),
     omitted: steps.length + seen.length - kept.length,
   };
+}
+
+/** The first period in which the condition of an `eventually` check was met in time, but for less than its `hold`. */
+function tooShortHold(
+  { fromNs }: Span,
+  { name }: CheckResult,
+  { run, context: { histories, times } }: ChainSource,
+): Span | undefined {
+  const planned = run.plan.checks.find((check) => check.name === name);
+  if (planned?.form !== 'eventually') return undefined;
+  const { endNs } = times;
+  const edge = resolveEdge(planned.of, times);
+  if (!edge.found) return undefined;
+  const stretches = stretchesOf(planned.expression, histories, { fromNs, toNs: endNs, endNs });
+  return spansWhere(stretches, (value) => value === true).find(
+    (span) =>
+      span.fromNs <= edge.atNs + planned.withinNs &&
+      span.toNs - span.fromNs < planned.holdNs &&
+      span.toNs < endNs,
+  );
 }
 
 /** The time to look at for a violation: the violation itself, or the origin of a signal that is only known at the end. */
@@ -176,9 +198,10 @@ function nearestFirst(events: readonly Told[], { fromNs, toNs }: Span): readonly
 }
 
 function checkEvents(
-  { budget, window }: CheckResult,
+  { form, budget, window }: CheckResult,
   { fromNs, toNs }: Span,
   blamed: readonly SignalHistory[],
+  tooShort: Span | undefined,
 ): readonly Told[] {
   const told = (atNs: number, what: string): Told => {
     const values = blamed
@@ -191,7 +214,19 @@ function checkEvents(
     };
   };
   if (fromNs === toNs) return [told(fromNs, 'the check fails')];
-  const events = [told(fromNs, 'the violation begins')];
+  // Nothing has gone wrong yet when an `eventually` check starts.
+  const [begins, ends] =
+    form === 'eventually'
+      ? ['the check starts waiting', 'the condition is met']
+      : ['the violation begins', 'the violation ends'];
+  const events = [told(fromNs, begins)];
+  if (tooShort !== undefined) {
+    const lasted = textOfNs(tooShort.toNs - tooShort.fromNs);
+    events.push(
+      told(tooShort.fromNs, ends),
+      told(tooShort.toNs, `the condition ends too early, after ${lasted}`),
+    );
+  }
   const allowedNs = budget.find(({ of }) => of === 'within')?.allowed ?? Infinity;
   const dueNs = (window?.fromNs ?? 0) + allowedNs;
   if (dueNs > fromNs && dueNs <= toNs) {
@@ -205,5 +240,6 @@ function checkEvents(
   const hasEnded = blamed.some(
     (history) => history.fromNs.includes(toNs) && valueAt(history, toNs) !== null,
   );
-  return hasEnded ? [...events, told(toNs, 'the violation ends')] : events;
+  const isTold = tooShort !== undefined && tooShort.toNs >= toNs;
+  return hasEnded && !isTold ? [...events, told(toNs, ends)] : events;
 }

@@ -31,6 +31,7 @@ export function plotsOf(source: PlotSource): PagePlot[] {
   const probes = source.plan.probes.map(({ id }) => id);
   const seconds = source.events.filter((event) => event.type === 'probe');
   const bySecond = probes.map((id) => ofProbe(seconds, id, source.span));
+  const isRoundTrip = probes.every((id) => source.histories.has(`${id}.rtt`));
   return [
     plot(
       'loss',
@@ -39,7 +40,7 @@ export function plotsOf(source: PlotSource): PagePlot[] {
       source,
     ),
     plot(
-      'delay',
+      isRoundTrip ? 'round-trip time' : 'delay',
       'ms',
       bySecond.map((own, i) => delaySeries(probes[i] ?? '', own, source)),
       source,

@@ -22,7 +22,7 @@ report: report.html</system-out>
 expected: always gw.masters &lt;= 1 during bursts + 10s; may be false for at most 4 s per episode, 20 s in total and 5 episodes
 observed: gw.masters &lt;= 1 was false for 5.74 s in 7 episodes, longest 2.39 s
 margin: -2 episodes
-when: 31.94 s .. 32.33 s, 44.94 s .. 45.33 s, 100.94 s .. 101.33 s, 188.94 s .. 189.33 s, 193.94 s .. 194.33 s, 212.94 s .. 214.33 s, 257.94 s .. 260.33 s
+when: 31.94 s to 32.33 s, 44.94 s to 45.33 s, 100.94 s to 101.33 s, 188.94 s to 189.33 s, 193.94 s to 194.33 s, 212.94 s to 214.33 s, 257.94 s to 260.33 s
 
 chain of events:
  20.000 s  step bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms
@@ -66,7 +66,7 @@ report: report.html</system-out>
       <failure type="fail" message="Failed: &quot;the tree never loops&quot;. tree.roots &gt; 1 was true for 26.2 s in 1 episode.">Failed: "the tree never loops". tree.roots &gt; 1 was true for 26.2 s in 1 episode.
 expected: never tree.roots &gt; 1 during run
 observed: tree.roots &gt; 1 was true for 26.2 s in 1 episode
-when: 450 s .. 476.2 s
+when: 450 s to 476.2 s
 
 chain of events:
 430.000 s  step deaf: black-hole
@@ -83,7 +83,7 @@ report: report.html</failure>
       <skipped message="expected failure: probes of site b cross the link">expected failure: probes of site b cross the link</skipped>
       <system-out>expected: always users-b.ok during flapping
 observed: users-b.ok was false for 29.3 s in 10 episodes, longest 2.93 s
-when: 340.02 s .. 342.95 s, 346.02 s .. 348.95 s, 352.02 s .. 354.95 s, 358.02 s .. 360.95 s, 364.02 s .. 366.95 s, 370.02 s .. 372.95 s, 376.02 s .. 378.95 s, 382.02 s .. 384.95 s, 388.02 s .. 390.95 s, 394.02 s .. 396.95 s
+when: 340.02 s to 342.95 s, 346.02 s to 348.95 s, 352.02 s to 354.95 s, 358.02 s to 360.95 s, 364.02 s to 366.95 s, 370.02 s to 372.95 s, 376.02 s to 378.95 s, 382.02 s to 384.95 s, 388.02 s to 390.95 s, 394.02 s to 396.95 s
 note: expected failure: probes of site b cross the link
 
 chain of events:

@@ -76,7 +76,7 @@ describe('the outcome, one ordered function of the axes', () => {
     ['violated', bad, calmHost, 'fail', /^Failed: "it"\. x <= 1 was false for 1 s in 1 episode/],
     ['violated, but the dose was not delivered', { ...missed, ...bad }, calmHost, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
     ['held, but the delay was another one', dosed(read('delay', 20e6, 23e6, 0.5e6)), calmHost, 'inconclusive', /measured delay 23 ms, configured 20 ms/],
-    ['violated, but lab time stood still', bad, [...calmHost, stall], 'inconclusive', /^the lab overloaded the host.*mariadbd/],
+    ['violated, but lab time stood still', bad, [...calmHost, stall], 'inconclusive', /^lab time stalled.*mariadbd/],
     ['violated, and left dirty', bad, [...calmHost, left], 'not-clean', /veth w1a/],
     ['held, and left dirty', good, [...calmHost, left], 'not-clean', /veth w1a/],
     ['not known', { signals: {} }, calmHost, 'inconclusive', /had no value/],

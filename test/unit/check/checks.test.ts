@@ -72,7 +72,7 @@ describe('always, with and without a budget', () => {
     ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), x(broken([59.995, 70]), 10), 'inconclusive'],
     ['never known', always('x <= 1'), x([]), 'inconclusive', /not known/],
     ['known only outside the window', always('x <= 1', {}, during('cut')), x([[-1, 1], [5, null], [70, 1]]), 'inconclusive'],
-    ['unknown for a while', always('x <= 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /was always true/],
+    ['unknown for a while', always('x <= 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /^x <= 1 was true whenever it had a value$/],
     ['unknown for less than the resolution', always('x <= 1'), x([[-1, 1], [30, null], [30.005, 1]], 10), 'pass'],
     ['violated, whatever the unknown part was', always('x <= 1'), x([[-1, 1], [30, null], [40, 2], [41, 1]]), 'fail'],
     ['unknown, but not long enough to matter', always('x <= 1', { longest: 20, total: 30 }), x([[-1, 1], [30, null], [40, 1]]), 'pass'],
@@ -139,7 +139,7 @@ describe('always, with and without a budget', () => {
     const { notes } = judge(always('x <= 1', budget, during('cut')), spec);
     assert.deepEqual(notes, [
       'no data for the rest of the window',
-      'the run ended (interrupted) before the end of the window',
+      'the run was interrupted before the end of the window',
     ]);
   });
 });
@@ -177,7 +177,7 @@ describe('eventually', () => {
     const result = judge(eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]])); // prettier-ignore
     assert.deepEqual(result.margin, { of: 'within', unit: 'ns', value: -S });
     assert.deepEqual(result.violations, [{ fromNs: 60 * S, toNs: 63 * S }]);
-    assert.equal(result.expected, 'eventually x == 1 within 2 s of cut.end');
+    assert.equal(result.expected, 'x == 1 to become true within 2 s of cut.end');
   });
 
   it('is inconclusive for a step that the run did not live to end', () => {

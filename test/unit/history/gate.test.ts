@@ -72,7 +72,7 @@ describe('the gate', () => {
 
   it('is shut by what is left behind on the machine', () => {
     const dirty = madeNight('b', 10, at(10)).with(0, madeRun({ night: 'b', outcome: 'not-clean' }));
-    assert.equal(gate(good, dirty).worse[0].what, 'chaos cleans up after the run');
+    assert.equal(gate(good, dirty).worse[0].what, 'nothing is left behind on the machine');
     assert.match(gate(good, dirty).worse[0].why, /failed in 1 of 10 runs/);
   });
 
@@ -206,7 +206,7 @@ describe('the gate', () => {
     'a measure that is too noisy to rule out a regression': [
       madeNight('a', 10, (seed) => 10 + 8 * Math.sin(seed)),
       madeNight('b', 10, (seed) => 10 + 8 * Math.sin(seed)),
-      /too few runs .* to rule out a regression of 20 %/,
+      /too few runs .* to rule out a regression of 20 % \(twice the tolerance\)/,
     ],
     'traffic that is no longer rerouted': [
       good,

@@ -119,7 +119,9 @@ describe('the dashboard headline', () => {
       'fail: 1 of 4 scenarios failing, 1 could not run, 1 inconclusive, 1 running',
     );
     assert.equal(headline(['a pass', 'b not-run']), 'inconclusive: 1 of 2 scenarios could not run');
-    assert.equal(headline(['a pass', 'b pass']), 'pass: All 2 scenarios pass');
+    assert.equal(headline(['a pass', 'b pass']), 'pass: Both scenarios pass');
+    assert.equal(headline(['a pass', 'b pass', 'c pass']), 'pass: All 3 scenarios pass');
+    assert.equal(headline(['a fail']), 'fail: 1 scenario failing');
     assert.equal(headline([], ['a']), ': 1 scenario running');
   });
 

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { comparisonText } from '../../../src/history/compare-text.ts';
+import { comparisonHtml } from '../../../src/history/comparison-page/comparison-html.ts';
+import { gateText } from '../../../src/history/gate-text.ts';
 import { compareRuns } from '../../../src/history/compare.ts';
 import { gateOf, type Gate } from '../../../src/history/gate.ts';
 import { openMetrics } from '../../../src/history/open-metrics.ts';
@@ -72,7 +75,10 @@ describe('renamed checks', () => {
           );
           return gate(runs.slice(0, 2), runs.slice(2));
         };
-        assert.deepEqual(gateWith(naming), gateWith(naming.map(() => naming[2])));
+        assert.deepEqual(
+          { ...gateWith(naming), renamed: [] },
+          gateWith(naming.map(() => naming[2])),
+        );
       }
     }
   });
@@ -147,6 +153,79 @@ describe('renamed checks', () => {
     } finally {
       rmSync(directory, { recursive: true });
     }
+  });
+});
+
+describe('the text of gate and compare', () => {
+  const failing = runOn(10, [check('b', 'fail')]);
+  const renamed = runOn(11, [check('c', 'fail', 'b')]);
+  const matched = `checks matched through 'formerly':\n  flaky-wan: "b" → "c"\n`;
+
+  it('counts the checks that still fail when the gate passes, and lists the matched names', () => {
+    assert.equal(
+      gateText(gate([failing], [renamed])),
+      'PASS   nothing is worse than the baseline (1 check still fails, as in the baseline)\n\n' +
+        'still failing, as in the baseline:\n~ flaky-wan: c\n    failed in 1 run → failed in 1 run\n\n' +
+        matched,
+    );
+  });
+
+  it('shows a check that passed and is now an expected failure', () => {
+    const text = gateText(gate([runOn(10, [check('b')])], [runOn(11, [check('c', 'known', 'b')])]));
+    assert.match(text, /^PASS .* \(1 expected failure\)\n/);
+    assert.match(text, /~ flaky-wan: c\n +passed in 1 run → failed as expected in 1 run/);
+  });
+
+  it('does not list a regression as still failing', () => {
+    const found = gate([runOn(10, [check('b')])], [renamed]);
+    assert.deepEqual([found.outcome, found.stillFailing], ['worse', []]);
+    assert.ok(gateText(found).endsWith(matched));
+  });
+
+  it('lists the matched names in a comparison that has no other finding', () => {
+    const comparison = compareRuns([failing], [renamed], options);
+    assert.ok(comparisonText(comparison).endsWith(matched));
+    const place = { name: '', path: '' };
+    const html = comparisonHtml({ comparison, before: place, after: place, style: '' });
+    assert.match(html, /matched through “formerly”<\/dt><dd>flaky-wan: .*b.* → .*c/);
+  });
+
+  it('lists no former name that the compared runs do not have', () => {
+    const later = runOn(12, [check('c', 'pass', 'b')]);
+    assert.equal(gateText(gate([renamed], [later])), 'PASS   nothing is worse than the baseline\n');
+  });
+
+  it('suggests formerly for a missing check only if another check has appeared', () => {
+    const why = (...names: string[]): string =>
+      gate(
+        [runOn(10, [check('a'), check('b')])],
+        [
+          runOn(
+            11,
+            names.map((name) => check(name)),
+          ),
+        ],
+      ).unknown[0].why;
+    const missing = 'missing in 1 of 1 run, although the baseline has it';
+    assert.equal(why('a'), missing);
+    assert.equal(
+      why('a', 'c'),
+      `${missing}. If you renamed the check, put its old name under 'formerly' in the scenario.`,
+    );
+  });
+
+  it('names a scenario that ran on one side only', () => {
+    const before = [failing, runOn(10, [], { scenario: 'other' })];
+    assert.match(gateText(gate(before, [renamed])), /^\? scenario other$/m);
+    const text = comparisonText(compareRuns(before, [renamed], options));
+    assert.match(text, /^only in the earlier runs: other$/m);
+  });
+});
+
+describe('the dashboard data', () => {
+  it('marks replays', () => {
+    const runs = [runOn(10, []), runOn(11, [], { isReplay: true })];
+    assert.deepEqual(packHistory({ runs }).replays, [1]);
   });
 });
 

@@ -20,7 +20,7 @@ function sentencesOf(more: readonly RunEvent[]): readonly string[] {
 describe('the report of a ledger', () => {
   const reports = reportsOf(splitBrain());
   const lost =
-    '500 of 1,700 acknowledged orders were lost: db-a accepted them (30 s .. 79.9 s), while db-b accepted other writes starting at 40 s.';
+    '500 of 1,700 acknowledged orders were lost: db-a accepted them (30 s to 79.9 s), while db-b accepted other writes starting at 40 s.';
 
   it('begins with what was lost, for everybody', () => {
     assert.deepEqual(sentencesOf(splitBrain()), [

@@ -53,7 +53,7 @@ describe('report.json', () => {
     assert.ok((rtt.summary.max ?? 0) > 40 && (rtt.summary.max ?? 0) < 42);
     const masters = report.signals.find(({ name }) => name === 'gw.masters');
     assert.deepEqual([masters?.summary.min, masters?.summary.max], [1, 2]);
-    assert.match(masters?.summary.text ?? '', /^1 \.\. 2, 16 changes, 1 at the end$/);
+    assert.match(masters?.summary.text ?? '', /^range 1 to 2, 16 changes, 1 at the end$/);
   });
 
   it('notes what the lab did not honour, and that warp omits computing', () => {

@@ -3,6 +3,7 @@ import { conditionText } from '../../../src/check/conditions-text.ts';
 import { sentence } from '../../../src/check/words.ts';
 import type { HostEvent } from '../../../src/record/events.ts';
 import { budgetText, limitText } from '../../../src/report/figures.ts';
+import { effectText, verificationText } from '../../../src/report/judged.ts';
 import { junitXml } from '../../../src/report/junit.ts';
 import { nightMarkdown } from '../../../src/report/night-md.ts';
 import { printable } from '../../../src/report/paint.ts';
@@ -52,6 +53,125 @@ function textsOf(report: Report): readonly string[] {
   ];
 }
 
+describe('the description of a check', () => {
+  const gap: Spec = {
+    signals: {
+      'ping.ok': [
+        [-1, true],
+        [30, null],
+        [40, true],
+      ],
+    },
+  };
+  for (const [check, spec, expected, observed] of [
+    [
+      never('not ping.ok'),
+      {},
+      'ping.ok to stay true during run',
+      'ping.ok was false for 13.65 s in 1 episode',
+    ],
+    [
+      always('not ping.ok', { total: 99 }),
+      {},
+      'ping.ok to stay false during run; may be true for at most 99 s in total',
+      'ping.ok was true for 86.35 s in 2 episodes, longest 65.85 s',
+    ],
+    [
+      never('ping.ok and not ping.ok'),
+      {},
+      'never (ping.ok and not ping.ok) during run',
+      '(ping.ok and not ping.ok) was never true',
+    ],
+    [
+      eventually('not ping.ok', CUT, 1, 30),
+      {},
+      'ping.ok to become false within 1 s of cut.start, and to stay false for 30 s',
+      'ping.ok never stayed false for 30 s',
+    ],
+    [
+      always('ping.ok'),
+      gap,
+      'always ping.ok during run',
+      'ping.ok was true whenever it had a value',
+    ],
+    [
+      never('not ping.ok'),
+      gap,
+      'ping.ok to stay true during run',
+      'ping.ok was true whenever it had a value',
+    ],
+    [
+      back('ping.ok', CUT, 2),
+      gap,
+      'ping.ok to be true again within 2 s of cut.start, and to stay true for 1 s',
+      'ping.ok was true whenever it had a value',
+    ],
+    [
+      eventually('not ping.ok', CUT, 15),
+      gap,
+      'ping.ok to become false within 15 s of cut.start',
+      'ping.ok never became false while it had a value',
+    ],
+  ] as const) {
+    it(`reads "${expected}" and "${observed}"`, () => {
+      const [found] = reportOf({ ...spec, checks: [check] }).checks;
+      assert.deepEqual([found.expected, found.observed], [expected, observed]);
+    });
+  }
+
+  it('says how long a recovery must last', () => {
+    const [{ notes }] = reportOf({ checks: [back('ping.ok', CUT, 20, 30)] }).checks;
+    assert.deepEqual(notes, [
+      "the recovery was observed for only 25.85 s before step 'cut' ended, but it must last at least 30 s",
+    ]);
+  });
+
+  it('shows when a condition ended before its hold time', () => {
+    const [{ chain }] = reportOf({ checks: [eventually('not ping.ok', CUT, 1, 30)] }).checks;
+    assert.deepEqual(
+      chain?.events.map(({ atMs, text }) => [atMs, text]),
+      [
+        [20_000, 'the check starts waiting: ping.ok = true'],
+        [20_500, 'the condition is met: ping.ok = false'],
+        [21_000, 'the time limit (1 s) expires'],
+        [34_150, 'the condition ends too early, after 13.65 s: ping.ok = true'],
+      ],
+    );
+  });
+
+  it('leaves changes that are too small to show out of the excerpt', () => {
+    const signals = {
+      rtt: [
+        [-1, 100],
+        [19, 120],
+        [20, 5e6],
+      ],
+    } as const;
+    const spec = { signals, types: { rtt: 'duration' }, checks: [always('rtt < 1ms')] } as const;
+    const lines = reportOf(spec).checks[0].excerpt.filter((line) => line.includes('signal'));
+    assert.deepEqual(
+      lines.map((line) => line.trim()),
+      ['20.000 s  signal rtt: 0 ms -> 5 ms'],
+    );
+  });
+
+  it('says "both" of two passed checks', () => {
+    const checks = ['a', 'b'].map((name) => ({ ...back('ping.ok', CUT, 20), name }));
+    assert.match(terminalSummary(reportOf({ checks }), OPTIONS), /^PASS +Both checks passed\./u);
+  });
+});
+
+describe('fault verification', () => {
+  it('names the effect that is counted', () => {
+    assert.equal(effectText({ quantity: 'cut' }), 'loss');
+    const carrier = { quantity: 'carrier', judged: 'not-counted' } as const;
+    assert.deepEqual(
+      [effectText(carrier), verificationText(carrier)],
+      ['carrier removed', 'no packets to measure'],
+    );
+  });
+});
+
 describe('a failed check', () => {
   for (const [check, expected] of [
     [back('ping.ok', CUT, 10), 'Recovered after 14.15 s (limit 10 s)'],
@@ -60,7 +180,7 @@ describe('a failed check', () => {
       always('ping.ok', { longest: 4, total: 5, episodes: 3 }),
       'ping.ok was false for 13.65 s in 1 episode (limit 4 s per episode and 5 s in total)',
     ],
-    [never('not ping.ok'), 'not ping.ok was true for 13.65 s in 1 episode'],
+    [never('not ping.ok'), 'ping.ok was false for 13.65 s in 1 episode'],
     [
       eventually('ping.ok', edge('cut', 'start', 1), 2),
       'ping.ok became true after 13.15 s (limit 2 s)',
@@ -90,7 +210,7 @@ describe('a failed check', () => {
       report.verdict.reason,
       `Failed: "it". Did not recover: ping.ok had been false for 39.5 s when step 'cut' ended (limit 2 s)`,
     );
-    assert.match(terminalDetails(report, OPTIONS), /limits +not reached \(limit 2 s\)/u);
+    assert.match(terminalDetails(report, OPTIONS), /measured +not reached \(limit 2 s\)/u);
   });
 });
 

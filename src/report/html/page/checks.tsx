@@ -196,10 +196,11 @@ function Strip({ check }: { readonly check: ReportCheck }) {
         `M${at(x(fromMs))} 1h${at(Math.max(1.5, x(toMs) - x(fromMs)))}v10h-${at(Math.max(1.5, x(toMs) - x(fromMs)))}z`,
     )
     .join('');
-  const said = `Evaluated during ${spanMsText(window)}: ${budgetText(check.budget) || check.observed}`;
+  const isMoment = window.fromMs === window.toMs;
+  const said = `Evaluated ${isMoment ? 'at' : 'during'} ${spanMsText(window)}: ${budgetText(check.budget) || check.observed}`;
   return (
     <div class="meter">
-      <span class="meter-name">Window</span>
+      <span class="meter-name">{isMoment ? 'At' : 'Window'}</span>
       <svg
         class="strip"
         viewBox="0 0 400 12"

@@ -3,7 +3,7 @@ import { countText } from '../../../check/words.ts';
 import { countedDoses, framesOf, gotText } from '../../counted-doses.ts';
 import { spanMsText } from '../../figures.ts';
 import type { ReportDose, ReportFault } from '../../report.ts';
-import { JUDGED } from '../../judged.ts';
+import { effectText, verificationText } from '../../judged.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { data, lookAt } from './state.ts';
 import { DOSE_RESULTS } from './words.ts';
@@ -87,7 +87,7 @@ function DoseCells({ dose }: { readonly dose: ReportDose }) {
       <td class="way" data-label="Direction">
         {dose.way}
       </td>
-      <td data-label="Effect">{dose.quantity}</td>
+      <td data-label="Effect">{effectText(dose)}</td>
       <td class="num" data-label="Configured">
         {doseText(dose.quantity, dose.asked)}
       </td>
@@ -98,7 +98,7 @@ function DoseCells({ dose }: { readonly dose: ReportDose }) {
         {framesOf(dose)}
       </td>
       <td class={`judged ${dose.judged}`} data-label="Result">
-        {JUDGED[dose.judged]}
+        {verificationText(dose)}
       </td>
     </>
   );

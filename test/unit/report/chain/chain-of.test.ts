@@ -162,7 +162,7 @@ describe('the chain of events under a check', () => {
     ];
     assert.match(
       seen({ kind: 'ospf', params: { version: 3 }, more })[0],
-      /^2 consecutive OSPFv3 hellos from 1/,
+      /^2 consecutive OSPFv3 hellos from router ID 1/,
     );
     assert.deepEqual(seen({ kind: 'ospf', params: { version: 2 }, more }), []);
   });

@@ -1,0 +1,35 @@
+import type { PlannedCheck } from '../plan/plan.ts';
+
+/** A check's condition as the subject of a sentence such as "`text` was `met` for 3 s". */
+export interface ConditionSubject {
+  readonly text: string;
+  /** The value of `text` when the condition is met. */
+  readonly met: 'true' | 'false';
+  /** The value of `text` when the condition is not met. */
+  readonly unmet: 'true' | 'false';
+}
+
+/**
+ * Avoids double negatives and ambiguous sentences: `not ping.ok` is described as "ping.ok was false", and other conditions
+ * with `not`, `and` or `or` get parentheses.
+ */
+export function conditionSubject({
+  text,
+  expression,
+}: Pick<PlannedCheck, 'text' | 'expression'>): ConditionSubject {
+  if (expression.type === 'not' && expression.of.type === 'signal') {
+    return { text: expression.of.path, met: 'false', unmet: 'true' };
+  }
+  const isCompound =
+    expression.type === 'not' ||
+    (expression.type === 'binary' && ['and', 'or'].includes(expression.operator));
+  return { text: isCompound ? `(${text})` : text, met: 'true', unmet: 'false' };
+}
+
+/**
+ * Describes a condition that had one value throughout.
+ * @param hasGaps the condition had no value for part of the window, so "always" would claim too much
+ */
+export function constantText(text: string, value: 'true' | 'false', hasGaps: boolean): string {
+  return hasGaps ? `${text} was ${value} whenever it had a value` : `${text} was always ${value}`;
+}

@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { judgeCheck } from '../../../src/check/checks.ts';
+import { checkContext } from '../../../src/check/evaluate-run.ts';
+import type { CheckResult } from '../../../src/check/result.ts';
+import type { PlannedCheck } from '../../../src/plan/plan.ts';
+import type { RunEvent } from '../../../src/record/events.ts';
+import { always, back, during, edge, eventually, makeRun, never, S, that } from './make-run.ts';
+
+/** A ping loses every packet from 1.01 s to `outageEndS`, in a step from 1 s to 3 s. Its `rtt` keeps a value until 2.41 s. */
+function evaluate(check: PlannedCheck, outageEndS = 3.01): CheckResult {
+  const { run, events } = makeRun({
+signals: {
+'ping.answered': [[-1, true], [1.01, false], [outageEndS, true]],
+'ping.rtt': [[-1, 123], [1.41, 132], [2.41, null], [3.41, 122]],
+},
+types: { 'ping.answered': 'boolean', 'ping.rtt': 'duration' },
+steps: { cut: [1, 3] },
+resolutionMs: 10,
+more: [{ t: S, type: 'probe', probe: 'ping', since: 0 } as RunEvent],
+}); // prettier-ignore
+  const declared = events.map((event) =>
+    event.type === 'signal-declared' && event.signal === 'ping.rtt'
+      ? { ...event, resolutionNs: S }
+      : event,
+  );
+  return judgeCheck(check, checkContext(run, declared));
+}
+
+describe('a latency check', () => {
+  const start = edge('cut', 'start');
+  const checks = [
+    always('ping.rtt < 1ms', {}, during('cut')),
+    always('ping.rtt < 1ms', { total: 5 }, during('cut')),
+    never('ping.rtt > 1ms', during('cut')),
+    back('ping.rtt < 1ms', start, 1),
+    eventually('ping.rtt < 1ms', start, 1),
+    that('ping.rtt < 1ms', edge('cut', 'start', 1.2)),
+  ];
+  for (const [i, check] of checks.entries()) {
+    it(`is inconclusive if no packet was answered (${String(i)}: ${check.form})`, () => {
+      const { outcome, notes } = evaluate(check);
+      assert.equal(outcome, 'inconclusive');
+      assert.match(notes[0], /^ping\.rtt could not be measured: no packet or request sent in /);
+    });
+
+    it(`passes if some packets were answered (${String(i)}: ${check.form})`, () => {
+      assert.equal(evaluate(check, 1.3).outcome, 'pass');
+    });
+  }
+
+  it('passes if another signal decides the condition', () => {
+    const check = always('not ping.answered or ping.rtt < 1ms', {}, during('cut'));
+    assert.equal(evaluate(check).outcome, 'pass');
+  });
+});
