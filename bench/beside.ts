@@ -25,7 +25,7 @@ function startNeighbour(): ChildProcess {
 /** Bare nodes beside a neighbour who raises and destroys labs all the time, in turns with raw iproute2 beside the same one. */
 export const beside: Benchmark = {
   name: 'beside',
-  skip: () => (process.getuid?.() === 0 ? chain.skip?.() : 'the neighbour has to be root'),
+  skip: () => (process.getuid?.() === 0 ? chain.skip?.() : 'it needs root'),
   async run() {
     const program = await compile();
     const times: Record<'ip' | 'net', number[]> = { ip: [], net: [] };
@@ -41,10 +41,10 @@ export const beside: Benchmark = {
     } finally {
       neighbour.kill('SIGKILL');
     }
-    const ip = { name: 'ip -batch beside the same', value: median(times.ip) };
+    const ip = { name: 'ip -batch under the same load', value: median(times.ip) };
     return [
       figure(
-        `${String(NODES)} bare nodes beside labs that come and go`,
+        `${String(NODES)} bare nodes while other labs start and stop`,
         median(times.net),
         'ms',
         ip,

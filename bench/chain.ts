@@ -84,7 +84,7 @@ async function chainOf(program: string, n: number): Promise<Figure[]> {
   const raw = `ip -batch, chain of ${n}`;
   return [
     ...compare(rounds, 'net', `chain of ${n} bare nodes`, raw, n),
-    ...compare(rounds, 'init', `chain of ${n} nodes with roots of their own`, raw, n),
+    ...compare(rounds, 'init', `chain of ${n} nodes with their own root filesystems`, raw, n),
   ];
 }
 
@@ -107,7 +107,7 @@ function compare(
       ratio: Number(ratio.toPrecision(3)),
     };
   };
-  return [pair('up and down', 'ms', timeOf), pair('memory a node', 'kB', memoryOf)];
+  return [pair('up and down', 'ms', timeOf), pair('memory per node', 'kB', memoryOf)];
 }
 
 /** Chains of nodes, up and down, on the host's kernel, in turns with raw iproute2 doing nodes and links alone. */

@@ -47,9 +47,12 @@ export const driversOfLabs: Benchmark = {
   name: 'drivers',
   skip() {
     if (builtKernels('full').length === 0)
-      return 'there is no embedded kernel (chaos kernel build)';
-    if (findContainerlab(process.env) === undefined) return 'no chaos lab containerlab';
-    return findContainerImages(process.env) === undefined ? 'no chaos lab images build' : undefined;
+      return 'the embedded kernel is not built: chaos kernel build';
+    if (findContainerlab(process.env) === undefined)
+      return 'containerlab is not built: chaos lab containerlab';
+    return findContainerImages(process.env) === undefined
+      ? 'the container images are not built: chaos lab images build'
+      : undefined;
   },
   async run() {
     const programs = dirname(findContainerlab(process.env) ?? '');

@@ -50,9 +50,9 @@ function edgesIn(kernel: string, clock: string): Figure[] {
     return (['from', 'to'] as const).flatMap((end) => {
       const late = edges.map((each) => (each[end] - each.scheduled) / 1e3).sort((a, b) => a - b);
       const at = (share: number): number => late[Math.floor(share * (late.length - 1))] ?? NaN;
-      const label = `edges, ${kernel} kernel, ${clock} clock: ${end} - scheduled`;
+      const label = `fault timing, ${kernel} kernel, ${clock} clock: delay until the change ${end === 'from' ? 'begins' : 'is complete'}`;
       return [
-        figure(`${label}, p50 of ${late.length}`, at(0.5), 'us'),
+        figure(`${label}, p50 of ${late.length} samples`, at(0.5), 'us'),
         figure(`${label}, p99`, at(0.99), 'us'),
         figure(`${label}, max`, at(1), 'us'),
       ];
@@ -66,7 +66,7 @@ function edgesIn(kernel: string, clock: string): Figure[] {
 export const edges: Benchmark = {
   name: 'edges',
   skip: () => {
-    if (process.getuid?.() !== 0) return 'the host kernel wants root';
+    if (process.getuid?.() !== 0) return 'the host kernel needs root';
     return cached().length > 0 ? undefined : 'the embedded kernel is not built: chaos kernel build';
   },
   run: () => Promise.resolve([...edgesIn('host', 'real'), ...edgesIn('embedded', 'warp')]),

@@ -23,7 +23,10 @@ export const labHost: Benchmark = {
           there.push(await seconds(`run ${scenario} --on labhost`));
         }
         figures.push(
-          figure(`${scenario} --on`, median(there), 's', { name: 'at home', value: median(home) }),
+          figure(`${scenario} --on`, median(there), 's', {
+            name: 'local run',
+            value: median(home),
+          }),
         );
       }
       return figures;

@@ -33,7 +33,7 @@ const names = argv.filter((word) => word !== '--json');
 const unknown = names.find((name) => !benchmarks.some((benchmark) => benchmark.name === name));
 if (unknown !== undefined) {
   console.error(
-    `bench: no ${unknown}; there are: ${benchmarks.map(({ name }) => name).join(', ')}`,
+    `bench: unknown benchmark '${unknown}'; available: ${benchmarks.map(({ name }) => name).join(', ')}`,
   );
   process.exit(64);
 }
@@ -43,7 +43,7 @@ for (const benchmark of benchmarks) {
   if (names.length > 0 && !names.includes(benchmark.name)) continue;
   const skip = benchmark.skip?.();
   if (skip === undefined) figures.push(...(await benchmark.run()));
-  else console.error(`bench: ${benchmark.name} left out: ${skip}`);
+  else console.error(`bench: skipped ${benchmark.name}: ${skip}`);
 }
 if (argv.includes('--json')) console.log(JSON.stringify(figures, null, 2));
 else {

@@ -35,7 +35,12 @@ export const mininet: Benchmark = {
       });
       const against = { name: `mn --topo linear,${n}`, value: median(times) };
       return [
-        figure(`chain of ${n} bare nodes, up and down, against mininet`, mine.value, 'ms', against),
+        figure(
+          `chain of ${n} bare nodes, up and down, compared with mininet`,
+          mine.value,
+          'ms',
+          against,
+        ),
       ];
     });
   },

@@ -33,8 +33,13 @@ function paceOf(label: string, scenario: string): Figure[] {
     const pace = run.durationMs / wallMs;
     const real = { name: 'real time', value: 1 };
     return [
-      figure(`${label}: lab seconds per wall second, command to verdict`, pace, 's/s', real),
-      figure(`${label}: command to verdict`, wallMs / 1000, 's', {
+      figure(
+        `${label}: lab seconds per real second, including startup and evaluation`,
+        pace,
+        's/s',
+        real,
+      ),
+      figure(`${label}: total run time`, wallMs / 1000, 's', {
         name: 'lab time',
         value: run.durationMs / 1000,
       }),

@@ -97,7 +97,7 @@ export const reportOfMany: Benchmark = {
       const page = join(directory, 'report.html');
       return [
         figure(`chaos report, ${String(events.length)} events`, tookS, 's'),
-        figure('its memory', Number(kib) / 1024, 'MiB'),
+        figure('chaos report, peak memory', Number(kib) / 1024, 'MiB'),
         figure('report.html', statSync(page).size / 1e6, 'MB'),
         ...(await firstView(page)),
       ];
@@ -117,5 +117,5 @@ async function firstView(page: string): Promise<ReturnType<typeof figure>[]> {
   const paint = `performance.getEntriesByName('first-contentful-paint')[0]?.startTime`;
   const ms = Number(await tab.evaluate(paint));
   await browser.close();
-  return [figure('its first view in chromium', ms / 1e3, 's')];
+  return [figure('report.html, first paint in Chromium', ms / 1e3, 's')];
 }

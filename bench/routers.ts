@@ -52,9 +52,9 @@ export const routers: Benchmark = {
       const { convergence } = await runRing(count, {}, 'embedded', () => seenMb.push(usedMb()));
       const tables = convergence?.events[0]?.tables[0];
       const own = [
-        ['command to verdict', (performance.now() - startedMs) / 1000, 's'],
+        ['total run time', (performance.now() - startedMs) / 1000, 's'],
         ['memory', Math.max(...seenMb) - (seenMb[0] ?? NaN), 'MB'],
-        ['tables that changed', tables?.nodes.length ?? NaN, ''],
+        ['changed routing tables', tables?.nodes.length ?? NaN, ''],
         ['full convergence', tables?.fullMs ?? NaN, 'ms'],
       ] as const;
       for (const [i, [name, value, unit]] of own.entries()) {
@@ -104,10 +104,13 @@ export const observedRouters: Benchmark = {
     const { percent, megabytes } = await engineCost({
       observe: { ...link, core: { ospf: {} }, fib: { routes: {} } },
     });
-    const name = '50 routers with ospf and routes: the engine';
+    const name = 'engine load for 50 routers with the ospf and routes observers';
     return [
-      figure(name, percent, '% of a core', { name: 'without them', value: bare.percent }),
-      figure(name, megabytes, 'MB', { name: 'without them', value: bare.megabytes }),
+      figure(name, percent, '% of a core', {
+        name: 'without these observers',
+        value: bare.percent,
+      }),
+      figure(name, megabytes, 'MB', { name: 'without these observers', value: bare.megabytes }),
     ];
   },
 };

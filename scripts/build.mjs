@@ -268,7 +268,9 @@ if (process.argv.includes('--unless-built') && isBuilt(wanted)) process.exit();
 const { build } = await import('esbuild').catch((error) => {
   // `npm ci --omit=dev`: whoever wants no tools is told, and has the packages all the same
   if (process.env.npm_lifecycle_event !== 'prepare') throw error;
-  console.error('build: esbuild is not installed, so dist/ is not made (npm ci brings it)');
+  console.error(
+    'build: esbuild is not installed, so dist/ was not built; run npm ci to install it',
+  );
   process.exit();
 });
 rmSync(stamp, { force: true });

@@ -204,7 +204,8 @@ function checkOne(path, specifier, layer) {
       return `${path}: imports ${specifier}, which is outside src`;
     }
     const other = layerOf(target);
-    if (other === undefined) return `${path}: imports ${target}, which no layer of the table owns`;
+    if (other === undefined)
+      return `${path}: imports ${target}, which belongs to no layer in scripts/check-imports.mjs`;
     const allowed = other === layer || other.name === 'base' || lists(layer.may, other.name);
     return allowed ? undefined : `${path}: ${layer.name} may not import ${other.name} (${target})`;
   }
@@ -252,7 +253,7 @@ export function checkImports(files) {
   for (const [path, text] of files) {
     const layer = layerOf(path);
     if (layer === undefined) {
-      problems.push(`${path}: no layer of the table owns it`);
+      problems.push(`${path}: the file belongs to no layer in scripts/check-imports.mjs`);
       continue;
     }
     const targets = [];
@@ -266,7 +267,7 @@ export function checkImports(files) {
     graph.set(path, targets);
   }
   const cycle = findCycle(graph);
-  if (cycle !== undefined) problems.push(`a cycle of imports: ${cycle.join(' -> ')}`);
+  if (cycle !== undefined) problems.push(`import cycle: ${cycle.join(' -> ')}`);
   return problems;
 }
 

@@ -90,7 +90,7 @@ async function writeKeys(directory) {
   ).map((name) => readFileSync(join(keyrings, `debian-archive-${name}.gpg`)));
   const path = join(src, 'host', 'debian-archive.gpg');
   writeFileSync(path, Buffer.concat(files));
-  console.log(`${path}: ${files.length} keys, of ${deb}`);
+  console.log(`${path}: ${files.length} keys from ${deb}`);
 }
 
 async function inScratch(act) {
@@ -107,7 +107,7 @@ if (asked.length === 0 || asked[0] === 'keys') await inScratch(writeKeys);
 if (asked[0] === 'keys') process.exit();
 const wrong = asked.find((name) => !RELEASES.includes(name) && !RECIPES[name]?.lockedAlone);
 if (wrong !== undefined)
-  throw new Error(`'${wrong}' is no release, and no image with its own lock`);
+  throw new Error(`'${wrong}' is neither a Debian release nor an image with its own lock file`);
 const releases = asked.filter((name) => RELEASES.includes(name));
 const alone = asked.filter((name) => !RELEASES.includes(name));
 for (const release of releases.length === 0 ? RELEASES : releases) {

@@ -76,11 +76,12 @@ function packKernel(from, out) {
   const [built] = builds;
   if (built === undefined || builds.length > 1)
     fail(
-      `${from} has ${builds.length} kernels with their source: chaos kernel build --into ${from}`,
+      `expected one kernel with its source in ${from}, found ${builds.length}; build it in an empty directory with chaos kernel build --into DIR`,
     );
   const info = JSON.parse(readFileSync(join(built, 'info.json'), 'utf8'));
   const sum = sha256(join(built, 'linux'));
-  if (!sum.startsWith(info.binary)) fail(`${join(built, 'linux')} is not the one that was built`);
+  if (!sum.startsWith(info.binary))
+    fail(`${join(built, 'linux')} does not match the checksum in info.json`);
   const source = { path: join(built, 'source.tar.xz') };
   const copying = execFileSync('tar', ['-xJOf', source.path, './COPYING'], { encoding: 'utf8' });
   const sourceName = 'chaos-orchestrator-kernel-source';
@@ -100,9 +101,9 @@ function packKernel(from, out) {
       COPYING: copying,
       'README.md': `# Embedded kernel of ${ours.name} ${ours.version}
 
-\`linux\` is User-Mode Linux, made of Debian's linux-source ${info.version} with the configuration and patches of ${ours.name}.
-It is under the GNU General Public License, version 2 (\`COPYING\`). Its complete source, with the scripts that it is compiled
-by, is the package [${sourceName}](https://www.npmjs.com/package/${sourceName}) ${ours.version}:
+\`linux\` is User-Mode Linux, built from Debian's linux-source ${info.version} with the configuration and patches of ${ours.name}.
+It is licensed under the GNU General Public License, version 2 (\`COPYING\`). Its complete source, including the build scripts,
+is in the package [${sourceName}](https://www.npmjs.com/package/${sourceName}) ${ours.version}:
 \`npm pack ${sourceName}@${ours.version}\`.
 `,
     },
@@ -122,8 +123,8 @@ by, is the package [${sourceName}](https://www.npmjs.com/package/${sourceName}) 
       ...Object.fromEntries(recipeFiles.map((name) => [name, { path: join(recipe, name) }])),
       'README.md': `# Source of the embedded kernel of ${ours.name} ${ours.version}
 
-\`source.tar.xz\` is what was compiled: Debian's linux-source ${info.version} without drivers and processors that take no part,
-with the patches beside it applied. To compile it:
+\`source.tar.xz\` is the source that was compiled: Debian's linux-source ${info.version} without unused drivers and architectures.
+The patches in this package are already applied. To compile it:
 
 \`\`\`
 mkdir source out && tar -xf source.tar.xz -C source
@@ -143,7 +144,7 @@ function packImages(file, out) {
     out,
     {
       name: `chaos-orchestrator-images-${platform}`,
-      description: `Images of ${ours.name} ${ours.version} for ${platform}, as file trees of Debian packages`,
+      description: `Images of ${ours.name} ${ours.version} for ${platform}, as root filesystems built from Debian packages`,
       license: 'SEE LICENSE IN README.md',
       os: [process.platform],
       cpu: [process.arch],
@@ -154,8 +155,8 @@ function packImages(file, out) {
       SHA256SUMS: `${sha256(file)}  images.tar\n`,
       'README.md': `# Images of ${ours.name} ${ours.version}
 
-\`images.tar\` has file trees made of Debian packages, unchanged. Each program's licence is in \`/usr/share/doc/PACKAGE/copyright\`
-of its tree, and its source is Debian's: \`apt-get source PACKAGE=VERSION\`, or https://snapshot.debian.org.
+\`images.tar\` contains root filesystems built from unmodified Debian packages. Each program's license is in \`/usr/share/doc/PACKAGE/copyright\`
+in its image. To get the source from Debian, use \`apt-get source PACKAGE=VERSION\` or https://snapshot.debian.org.
 `,
     },
   );
@@ -166,7 +167,8 @@ function depend(out) {
   const names = readdirSync(out)
     .filter((name) => name.endsWith(`-${platform}-${ours.version}.tgz`))
     .map((name) => name.slice(0, -`-${ours.version}.tgz`.length));
-  if (names.length === 0) fail(`${out} has no package of ${ours.version} for ${platform}`);
+  if (names.length === 0)
+    fail(`${out} contains no package of version ${ours.version} for ${platform}`);
   const optionalDependencies = {
     ...ours.optionalDependencies,
     ...Object.fromEntries(names.map((name) => [name, ours.version])),
@@ -187,11 +189,11 @@ const [from, out] = paths;
 if (what === 'depend' && paths.length === 1) {
   depend(from);
 } else if ((what === 'kernel' || what === 'images') && paths.length === 2) {
-  if (!existsSync(from)) fail(`there is no ${from}`);
+  if (!existsSync(from)) fail(`${from} does not exist`);
   mkdirSync(out, { recursive: true });
   if (what === 'kernel') packKernel(from, out);
   else packImages(from, out);
   writeSums(out);
 } else {
-  fail('kernel DIR OUT, images FILE OUT, or depend OUT');
+  fail('usage: pack-prebuilt.mjs kernel DIR OUT | images FILE OUT | depend OUT');
 }

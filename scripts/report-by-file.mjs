@@ -44,7 +44,7 @@ export class ReportByFile extends Base {
 
   static printAll() {
     const longestFirst = ReportByFile.#files.sort((a, b) => b.ms - a.ms);
-    console.log(`\nfiles by the time that they took:\n${longestFirst.map(lineOf).join('\n')}`);
+    console.log(`\ntest files, slowest first:\n${longestFirst.map(lineOf).join('\n')}`);
     const sum = (name) => ReportByFile.#reports.reduce((all, { stats }) => all + stats[name], 0);
     Base.prototype.epilogue.call({
       stats: {
@@ -64,7 +64,7 @@ function lineOf({ path, ms, tests, leftOut, failures }) {
   const seconds = (ms / 1000).toFixed(0).padStart(5);
   const counts = [
     `${tests} tests`,
-    ...(leftOut > 0 ? [`${leftOut} LEFT OUT: they cannot run here`] : []),
+    ...(leftOut > 0 ? [`${leftOut} SKIPPED: cannot run on this machine`] : []),
     ...(failures.length > 0 ? [`${failures.length} FAILED`] : []),
   ];
   return `${seconds} s  ${relative(process.cwd(), path)} (${counts.join(', ')})`;

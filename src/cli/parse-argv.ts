@@ -4,6 +4,7 @@ import { ChaosError } from '../errors.ts';
 import { nearName } from '../scenario/near-name.ts';
 import { flagOf, type Command, type OptionSpec } from './command.ts';
 import { topologyOptionHint } from './containerlab-hints.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
 /**
  * The arguments of one command, checked twice: yargs knows the options, the command's schema their values. (yargs
@@ -19,7 +20,7 @@ export function parseArgv<A>(command: Command<A>, argv: readonly string[]): A {
     if (value !== undefined) values[name] = checkValue(name, spec, value);
   }
   if (command.rest !== undefined) values['rest'] = rest;
-  const parsed = command.schema.safeParse(values);
+  const parsed = command.schema.safeParse(values, PLAIN_MESSAGES);
   if (!parsed.success) throw refuse(parsed.error);
   return parsed.data;
 }
@@ -126,12 +127,12 @@ function readPositionals(command: Command, words: readonly string[]): Record<str
     const own = spec.many === true ? words.slice(at) : words.slice(at, at + 1);
     at += own.length;
     if (own.length === 0 && spec.required) {
-      const wanted = spec.choices?.join(', ') ?? spec.about;
-      throw new ChaosError('usage', `${spec.name.toUpperCase()} is missing: ${wanted}`);
+      const wanted = spec.choices === undefined ? spec.about : `one of ${spec.choices.join(', ')}`;
+      throw new ChaosError('usage', `missing argument ${spec.name.toUpperCase()}: ${wanted}`);
     }
     for (const word of own) {
       if (spec.choices !== undefined && !spec.choices.includes(word)) {
-        throw notAChoice(spec.name.toUpperCase(), word, spec.choices);
+        throw notAChoice('invalid argument', word, spec.choices);
       }
     }
     if (spec.many === true) values[spec.name] = own;

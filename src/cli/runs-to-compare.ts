@@ -24,14 +24,7 @@ export function runSetOf(text: string): RunSet {
     });
   }
   const selected = night === undefined ? nights : chosen(nights, night);
-  if (selected.length === 0) {
-    throw new ChaosError('usage', `${directory} has no batch '${night ?? ''}'`, {
-      hint: `after the @, use last, previous, earlier, or one of ${nights
-        .slice(-5)
-        .map(({ at }) => at.slice(0, 16))
-        .join(', ')}`,
-    });
-  }
+  if (selected.length === 0) throw missingBatch(directory, night ?? '', nights);
   const commands = new Set(selected.flatMap((one) => one.commands));
   // A plain directory means the runs that are in it, so the history of runs that later ones replaced is left out.
   const replaced = new Set(
@@ -45,6 +38,26 @@ export function runSetOf(text: string): RunSet {
     notRun: latestResults({ runs: own, notRun: notRun.filter(isSelected) }).notRun,
     unreadable: newest === undefined ? [] : unreadableOf(directory, found, newest),
   };
+}
+
+function missingBatch(directory: string, name: string, batches: readonly Night[]): ChaosError {
+  if (name === 'previous' || name === 'earlier') {
+    return new ChaosError(
+      'usage',
+      `${directory} has only one batch, so there is no earlier batch to compare with`,
+      {
+        hint: 'commands less than an hour apart form one batch, unless they repeat a run; to compare runs of one batch, give their run directories',
+      },
+    );
+  }
+  const starts = batches.slice(-5).map(({ at }) => at);
+  const minutes = starts.map((at) => at.slice(0, 16));
+  const times =
+    new Set(minutes).size === minutes.length ? minutes : starts.map((at) => at.slice(0, 19));
+  const names = new Set(['last', ...(batches.length > 1 ? ['previous', 'earlier'] : []), ...times]);
+  return new ChaosError('usage', `${directory} has no batch '${name}'`, {
+    hint: `after the @, use one of ${[...names].join(', ')}`,
+  });
 }
 
 /** The damaged records that may belong to the newest night, or be a newer one. */

@@ -44,7 +44,10 @@ async function main(): Promise<void> {
   const say = (event: LabEvent): void => {
     if (event.type === 'node-up' || event.type === 'node-down' || event.type === 'program-exited')
       return;
-    const what = event.type === 'notice' ? event.message : `${event.service} ${event.type}`;
+    const what =
+      event.type === 'notice'
+        ? event.message
+        : `${event.service} ${event.type.replace('service-', '')}`;
     outer.tell({ type: 'progress', text: `${event.node ?? 'lab'}: ${what}` });
   };
   try {

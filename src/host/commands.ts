@@ -160,8 +160,8 @@ export function collect(
       clearTimeout(timer);
       stopWaiting();
       const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-      const why = isMissing ? noProgram(argv[0] ?? '') : error.message;
-      reject(new Error(`${argv.join(' ')}: could not start: ${why}`, { cause: error }));
+      const why = isMissing ? noProgram(argv[0] ?? '') : `could not start: ${error.message}`;
+      reject(new Error(`${argv.join(' ')}: ${why}`, { cause: error }));
     });
     child.once('exit', (code, signal) => {
       clearTimeout(timer);

@@ -69,7 +69,7 @@ export function lockUnused(directories: readonly string[], others: readonly stri
     'cannot-run-here',
     `the image is in use by ${[...users].join(', ') || 'another process'}`,
     {
-      hint: 'chaos lab list shows the running labs; stop the lab with chaos lab down NAME, or wait for the run to end',
+      hint: 'chaos lab list to find the lab, then chaos lab down NAME to stop it; or wait for the run to end',
     },
   );
 }

@@ -9,6 +9,7 @@ import type { LockedPackages } from './added-packages.ts';
 import { epochMsOf, snapshotTime } from './lock-times.ts';
 import { architecture, type LockedPackage } from './package-lock.ts';
 import type { ImageTree } from './tree.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
 /** The packages that a lab adds to its nodes, as everybody who has the lab is to get them. */
 export interface LabLock {
@@ -25,11 +26,13 @@ const schema = z.strictObject({
   packages: z.record(
     z.string(),
     z.record(
-      z.string().regex(/^[a-z\d][a-z\d+.-]+$/),
+      z.string().regex(/^[a-z\d][a-z\d+.-]+$/, 'expected a Debian package name'),
       z.strictObject({
         // deb-version(7)
-        version: z.string().regex(/^[A-Za-z\d.+:~-]+$/),
-        sha256: z.string().regex(/^[\da-f]{64}$/),
+        version: z.string().regex(/^[A-Za-z\d.+:~-]+$/, 'expected a Debian package version'),
+        sha256: z
+          .string()
+          .regex(/^[\da-f]{64}$/, 'expected a SHA-256 digest of 64 hexadecimal digits'),
         lockedAt: z
           .string()
           .refine(
@@ -88,7 +91,7 @@ function readLockFile(file: string | undefined): LabLock {
   const text = file === undefined ? undefined : readTextFileIfAny(file);
   if (file === undefined || text === undefined) return { file, packages: {} };
   const document = readYaml(text, file);
-  const result = schema.safeParse(document.value);
+  const result = schema.safeParse(document.value, PLAIN_MESSAGES);
   if (result.success) return { file, packages: result.data.packages };
   const problems = result.error.issues.map(({ path, message }) => ({
     position: document.positionOf(path),

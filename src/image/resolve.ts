@@ -93,7 +93,7 @@ function differenceOf(image: string, own: OwnName, runs: string | undefined): st
   if (asked !== undefined && runs !== undefined) {
     return runs === asked || runs.startsWith(`${asked}.`)
       ? undefined
-      : `using ${own.name} ${runs} from Debian ${own.release} instead of ${asked}`;
+      : `using the built-in image "${own.name}" ${runs} from Debian ${own.release} instead of ${asked}`;
   }
   // one of ours by its own name, or chosen by a label, is what was asked for
   if (imageFor(image)?.exact !== false) return undefined;

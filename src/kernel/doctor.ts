@@ -67,7 +67,7 @@ export async function doctor({
     name: 'a kernel for labs',
     ok: host.ok || embedded.ok,
     optional: false,
-    detail: `the host kernel ${host.ok ? 'can' : 'cannot'} run labs; the embedded kernel ${embedded.ok ? 'can' : 'cannot'}`,
+    detail: `the host kernel ${host.ok ? 'can' : 'cannot'} run labs; the embedded kernel ${embedded.ok ? 'can' : 'cannot'} run labs`,
     // the first is the kernel itself
     ...(!host.ok && embedded.checks[0]?.ok === false && { fix: ['chaos', 'kernel', 'build'] }),
   };
@@ -131,7 +131,7 @@ function hostChecks(size: LabSize): Verdict {
       optional: true,
       detail: host.netem
         ? 'works in a new namespace'
-        : `${host.said['netem'] ?? ''} (scenarios with delay or burst loss run in the embedded kernel)`,
+        : `not available in the host kernel, so scenarios with delay or burst loss run in the embedded kernel${host.said['netem'] === undefined ? '' : ` (${host.said['netem']})`}`,
     },
     limits,
   ];
@@ -172,7 +172,7 @@ async function embeddedChecks(size: LabSize): Promise<Verdict> {
     clock: kernel.warp ? 'warp' : 'real',
     ok: boots && room.every(({ ok }) => ok),
     checks: [
-      { ...check, detail: boots ? `${detail}, boots` : `${detail}: ${booted.problem}` },
+      { ...check, detail: boots ? `${detail}; it boots` : `${detail}: ${booted.problem}` },
       ...(boots ? [tries.confinement(kernel, booted)] : []),
       tries.fixedAddresses(),
       ...room,

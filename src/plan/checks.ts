@@ -1,6 +1,6 @@
 import { checkExpression, foldParams } from '../scenario/expression/check.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
-import { nameOfType } from '../scenario/expression/dimensions.ts';
+import { shortNameOfType } from '../scenario/expression/dimensions.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { expectForms, measureForms } from '../scenario/schema-check.ts';
 import type { ExpectData, MeasureData } from '../scenario/schema-check.ts';
@@ -69,7 +69,7 @@ function measured(
   if (typed.type === 'boolean' || typed.type === 'state') {
     context.problems.add(
       path,
-      `'${form}' needs a numeric value, but this is ${nameOfType(typed.type)}`,
+      `'${form}' needs a numeric value, but ${text} is ${shortNameOfType(typed.type)}`,
     );
     return undefined;
   }

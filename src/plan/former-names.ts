@@ -42,8 +42,13 @@ export function withFormerNames(
         .find((message) => message !== undefined);
       if (conflict !== undefined) {
         const key: YamlPath = ['expect', entry, 'formerly'];
+        const owner = [...names].map((name) => current.get(name)).find((one) => one !== undefined);
+        const isUnnamed =
+          owner !== undefined && owner !== entry && entries[owner]?.name === undefined;
         problems.add(scenario.document.has([...key, index]) ? [...key, index] : key, conflict, {
-          hint: "each name under 'formerly' must belong to this check only, and must no longer be in use",
+          hint: isUnnamed
+            ? `the other check has no 'name', so it now gets this default name; name it too, and give it its old name under 'formerly', such as '${former} (2)'`
+            : "each name under 'formerly' must belong to this check only, and must no longer be in use",
         });
       }
       for (const name of names) claimed.add(name);

@@ -1,6 +1,8 @@
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { SourcePosition } from '../errors.ts';
 import type { Plan, PlannedCondition, PlannedWhen, WindowEdge } from './plan.ts';
+import { formatQuantity } from '../scenario/quantity-text.ts';
+import { windowEdgeText } from './describe/window-edge-text.ts';
 
 /** What is written, means what it says, and is probably not what was meant. */
 export interface Trap {
@@ -20,8 +22,15 @@ export function trapsOf({ ready, steps, checks }: Plan): readonly Trap[] {
   const allHold = (conditions: readonly PlannedCondition[]): boolean =>
     conditions.length > 0 && conditions.every(({ expression }) => holds(expression));
   const faulty = new Set(steps.filter(({ act }) => act === undefined).map(({ id }) => id));
+  // After an earlier step, a time before the start of a fault tests the recovery from that earlier step.
   const isStart = ({ of, edge, offsetNs }: WindowEdge): boolean =>
-    faulty.has(of) && edge === 'start' && offsetNs <= 0;
+    faulty.has(of) &&
+    edge === 'start' &&
+    (offsetNs === 0 || (offsetNs < 0 && !followsStep(steps, of, offsetNs)));
+  const reason = (id: string, offsetNs: number): string =>
+    followsStep(steps, id, offsetNs)
+      ? 'before this fault has any effect, so it is probably true already'
+      : "but 'ready' already makes it true at that time";
   /** a trigger counts from ready where the plan knows the edge that it is armed by */
   const armedBy = ({ armed }: PlannedWhen): string | undefined => {
     if (isStart(armed)) return armed.of;
@@ -39,7 +48,7 @@ export function trapsOf({ ready, steps, checks }: Plan): readonly Trap[] {
     if (from === undefined || !isStart(from) || !holds(expression)) continue;
     traps.push({
       position,
-      message: `'${check.form}' tests ${text} at ${from.of}.start, but 'ready' already makes it true at that time`,
+      message: `'${check.form}' tests ${text} at ${windowEdgeText(from, durationText)}, ${reason(from.of, from.offsetNs)}`,
       hint: `to test recovery from the fault, use back: ${text}, of: ${from.of}.start, within: …`,
     });
   }
@@ -56,12 +65,28 @@ export function trapsOf({ ready, steps, checks }: Plan): readonly Trap[] {
     if (starts?.type === 'when' && armed !== undefined && allHold(starts.conditions)) {
       traps.push({
         position,
-        message: `step '${id}' waits for ${textOf(starts.conditions)} from ${armed}.start, but 'ready' already makes this true at that time`,
+        message: `step '${id}' waits for ${textOf(starts.conditions)} from ${armed}.start, ${reason(armed, 0)}`,
         hint: `use after: ${armed}.end, or a condition that only becomes true because of the fault`,
       });
     }
   }
   return traps;
+}
+
+/** Whether another step may start before `offsetNs` from the start of this step. File order decides for triggered steps. */
+function followsStep(steps: Plan['steps'], id: string, offsetNs: number): boolean {
+  const index = steps.findIndex((step) => step.id === id);
+  const own = steps[index];
+  if (own === undefined) return false;
+  return steps.some((other, at) =>
+    own.starts === undefined && other.starts === undefined
+      ? other !== own && other.startNs < own.startNs + offsetNs
+      : at < index,
+  );
+}
+
+function durationText(ns: number): string {
+  return formatQuantity({ dimension: 'duration', value: ns });
 }
 
 function textOf(conditions: readonly PlannedCondition[]): string {

@@ -12,6 +12,7 @@ import { length } from '../scenario/schema-text.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedObserver, PlannedProbe, PlannedProbeOk } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
 export interface Watched {
   readonly observers: readonly PlannedObserver[];
@@ -77,7 +78,7 @@ function readEntry(
   }
   const at = [...path, name];
   const given = substituteParams(problems, at, entry[name] ?? {}, context.params);
-  const result = kind.schema.safeParse(given);
+  const result = kind.schema.safeParse(given, PLAIN_MESSAGES);
   if (!result.success) {
     addIssues(problems, at, result.error, kind.schema, alsoKnown);
     return undefined;
@@ -109,7 +110,7 @@ function probeOk(
 ): PlannedProbeOk | undefined {
   const { problems, params } = context;
   if (written === undefined) return { lossBelow: 1, windowNs: 0 };
-  const result = okSchema.safeParse(written);
+  const result = okSchema.safeParse(written, PLAIN_MESSAGES);
   if (!result.success) {
     addIssues(problems, path, result.error, okSchema);
     return undefined;

@@ -92,8 +92,11 @@ export class Windows {
     }
     const value = timeOf(parsed.of, this.#scope());
     if (value.type !== 'span') {
-      throw new ExpressionError(0, `'${text}' is a point in time or a duration, not a window`, {
-        expected: 'run, bursts + 10s, bursts.start .. 5s, each step',
+      const id =
+        value.type === 'edge' && value.of !== 'ready' ? value.of : (this.#steps[0]?.id ?? 'run');
+      const found = value.type === 'edge' ? 'a point in time' : 'a duration';
+      throw new ExpressionError(0, `'${text}' is ${found}, not a window`, {
+        expected: `a window such as ${id}, ${id} + 10s, ${id}.start .. ${id}.start + 5s, or each step`,
       });
     }
     const from = this.#edge({ ...value, offsetNs: 0 }, 'start');

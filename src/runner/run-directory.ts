@@ -275,7 +275,9 @@ export function readRunFile(runDirectory: string): RunFile {
 function missingRun(path: string): ChaosError {
   if (isFile(path)) {
     return new ChaosError('not-found', `${path} is a file, not a run directory`, {
-      hint: 'if it is a zip or tar file of a run, unpack it and give the directory',
+      hint: /\.ya?ml$/iu.test(path)
+        ? `to check a scenario for mistakes, use ${commandText(['chaos', 'validate', path])}; to run it, use ${commandText(['chaos', 'run', path])}`
+        : 'if it is a zip or tar file of a run, unpack it and give the directory',
     });
   }
   const problem = exists(path) ? 'is not a run directory (it has no run.json)' : 'does not exist';

@@ -13,6 +13,7 @@ import { scenarioFile } from './read/named-scenarios.ts';
 import { DEFAULT_SEED, readScenarioFile } from './read/read-plan.ts';
 import { scenarioRun, type ScenarioRun } from './scenario-run.ts';
 import { Turns } from './turns.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
 /** Options for {@link run}. The defaults are the same as for `chaos run`. */
 export interface RunOptions {
@@ -52,9 +53,14 @@ const optionsSchema = z.strictObject({
   docker: z.enum(['own', 'host', 'auto']).default('auto'),
   // a test environment may have a class of its own
   signal: z
-    .custom<AbortSignal>((given) => typeof (given as AbortSignal | null)?.aborted === 'boolean')
+    .custom<AbortSignal>(
+      (given) => typeof (given as AbortSignal | null)?.aborted === 'boolean',
+      'expected an AbortSignal',
+    )
     .optional(),
-  log: z.custom<(line: string) => void>((given) => typeof given === 'function').optional(),
+  log: z
+    .custom<(line: string) => void>((given) => typeof given === 'function', 'expected a function')
+    .optional(),
 });
 
 const turns = new Turns();
@@ -95,7 +101,7 @@ function read(given: string | URL, say: RunOptions['log']): Scenario {
 }
 
 function readOptions(options: RunOptions): z.output<typeof optionsSchema> {
-  const { data, error } = optionsSchema.safeParse(options);
+  const { data, error } = optionsSchema.safeParse(options, PLAIN_MESSAGES);
   if (data !== undefined) return data;
   const [issue] = error.issues;
   if (issue?.code !== 'unrecognized_keys') {

@@ -6,6 +6,7 @@ import type { ScenarioData } from './schema.ts';
 import { addIssues } from './schema-problems.ts';
 import { readYaml } from './yaml.ts';
 import type { YamlDocument } from './yaml.ts';
+import { PLAIN_MESSAGES } from './issue-text.ts';
 
 /** A scenario file whose shape is right. What its names and expressions mean is for the plan to find out. */
 export interface Scenario {
@@ -29,7 +30,7 @@ export function readScenario(text: string, file: string): Scenario {
   const document = readYaml(text, file);
   const problems = new Problems(document);
   refuseLabFile(problems);
-  const result = scenarioSchema.safeParse(document.value);
+  const result = scenarioSchema.safeParse(document.value, PLAIN_MESSAGES);
   if (!result.success) addIssues(problems, [], result.error, scenarioSchema);
   problems.throwIfAny();
   const data = scenarioSchema.parse(document.value);

@@ -133,7 +133,9 @@ function measureRules(problems: Problems, path: YamlPath, measure: MeasureData):
   } else if (measure.value === undefined) {
     none(problems, path, measure, ['at'], "only 'value' uses 'at'; other measures use 'during'");
   } else if (measure.at === undefined && measure.of === undefined) {
-    problems.add(path, "'value' needs 'at' with a point in time", { expected: 'at: bursts.end' });
+    problems.add(path, "'value' needs 'at' with a point in time", {
+      expected: 'at: STEP.end or at: run.end',
+    });
   }
   if (measure.value !== undefined) none(problems, path, measure, ['during'], "'value' uses 'at'");
 }
@@ -162,7 +164,7 @@ function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): vo
   for (const key of needed) {
     if (expect[key] === undefined) {
       const expected =
-        key === 'within' ? 'a duration such as 5s' : 'a point in time such as bursts.end';
+        key === 'within' ? 'a duration such as 5s' : 'a point in time such as STEP.end';
       problems.add([...path, form], `'${form}' needs '${key}'`, { expected });
     }
   }

@@ -114,7 +114,7 @@ export const expectSchema: z.ZodType<ExpectData> = z
       .min(1)
       .optional()
       .describe('the name of the check in reports; default: its form and condition'),
-    formerly: oneOrMore(z.string().min(1))
+    formerly: oneOrMore(z.string().min(1, 'a former name must not be empty'))
       .optional()
       .describe(
         'earlier names of this check, so that runs stored under these names still match it',

@@ -2,10 +2,14 @@ import type { z } from 'zod';
 import { suggestKey } from './foreign-keys.ts';
 import { nearName } from './near-name.ts';
 import type { ProblemExtra, Problems } from './problems.ts';
-import { keysAt } from './schema-keys.ts';
+import { descriptionAt, keysAt } from './schema-keys.ts';
 import type { YamlPath } from './yaml.ts';
+import { alternativesOf, typeName } from './issue-text.ts';
 
 type Issue = z.core.$ZodIssue;
+
+/** The scenario schema has these top-level keys only to reject them as not supported, so messages do not offer them. */
+const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
 
 /**
  * Say in the words of the file what zod found wrong with the value at `base`. `alsoKnown`: keys that somebody else
@@ -81,7 +85,10 @@ class IssueReader {
     const path = [...this.#base, ...inside];
     switch (issue.code) {
       case 'unrecognized_keys': {
-        const own = keysAt(this.#schema, inside);
+        const isTopLevel = path.length === 0;
+        const own = keysAt(this.#schema, inside).filter(
+          (key) => !isTopLevel || !RESERVED_KEYS.includes(key),
+        );
         const known = inside.length === 0 ? [...this.#alsoKnown, ...own] : own;
         for (const key of issue.keys) addUnknownKey(this.#problems, [...path, key], known);
         return;
@@ -110,10 +117,6 @@ class IssueReader {
         }
         return;
       }
-      case 'too_small':
-        if (issue.origin === 'array') this.#problems.add(path, 'the list must not be empty');
-        else this.#message(path, issue);
-        return;
       default:
         this.#message(path, issue);
     }
@@ -124,6 +127,12 @@ class IssueReader {
    * past the type.
    */
   #union(issue: Extract<Issue, { code: 'invalid_union' }>, inside: readonly PropertyKey[]): void {
+    const isAddress = issue.errors.flat().every(({ code }) => code === 'invalid_format');
+    const formats = isAddress ? alternativesOf(issue.errors) : undefined;
+    if (formats !== undefined) {
+      this.#say([...this.#base, ...inside], [formats]);
+      return;
+    }
     const wrongType = (one: Issue): boolean => one.code === 'invalid_type' && one.path.length === 0;
     const looked = (one: Issue): boolean => one.code === 'unrecognized_keys' || one.path.length > 0;
     const meant =
@@ -171,7 +180,10 @@ class IssueReader {
   }
 
   #missing(path: YamlPath, extra: ProblemExtra): void {
-    this.#problems.add(path, `'${String(path.at(-1))}' is missing`, extra);
+    const key = String(path.at(-1));
+    const about = descriptionAt(this.#schema, path.slice(this.#base.length));
+    const hint = about === undefined ? undefined : `add '${key}': ${about}`;
+    this.#problems.add(path, `'${key}' is missing`, { hint, ...extra });
   }
 
   #found(path: YamlPath): string {
@@ -188,17 +200,4 @@ class IssueReader {
 function quoteHint(wanted: string, text: string | undefined): string | undefined {
   if (text === undefined || text === '' || wanted !== 'a string') return undefined;
   return `YAML does not read ${text} as a string; put it in quotes: '${text}'`;
-}
-
-function typeName(expected: string): string {
-  const names: Readonly<Record<string, string>> = {
-    string: 'a string',
-    number: 'a number',
-    int: 'a whole number',
-    boolean: 'true or false',
-    array: 'a list',
-    object: 'a map',
-    record: 'a map',
-  };
-  return names[expected] ?? expected;
 }

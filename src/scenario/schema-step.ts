@@ -85,9 +85,9 @@ const stepShape = {
   at: moment
     .optional()
     .describe(
-      'the start time: a duration after the lab is ready, or a time relative to a step such as bursts.start + 5s',
+      'the start time: a duration after the lab is ready, or a time relative to a step such as STEP.start + 5s',
     ),
-  after: moment.optional().describe('start after another step ends, such as bursts + 20s'),
+  after: moment.optional().describe('start after another step ends, such as STEP + 20s'),
   when: z
     .strictObject({
       that: oneOrMore(condition),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { formatQuantity } from './quantity-text.ts';
 import type { Quantity } from './quantity.ts';
+import { PLAIN_MESSAGES } from './issue-text.ts';
 
 /** `input` is not what is expected, or not there at all: who knows the file then says which key is missing. */
 export function addExpected(context: z.RefinementCtx, input: unknown, expected: string): void {
@@ -33,14 +34,11 @@ export const condition: z.ZodType<string> = written('a condition', 'gw.masters <
 /** what a measure of a value measures */
 export const figure: z.ZodType<string> = written('an expression over signals', 'gw.masters');
 /** `bursts + 20s` */
-export const moment: z.ZodType<string> = written(
-  'a point in time',
-  'bursts + 20s, bursts.start, 20s',
-);
+export const moment: z.ZodType<string> = written('a point in time', 'STEP + 20s, STEP.start, 20s');
 /** `4 * $advert` */
 export const length: z.ZodType<string> = written('a duration', '20ms or 4 * $advert');
 /** `bursts + 10s`, `each step` */
-export const windowText: z.ZodType<string> = written('a window', 'run, bursts + 10s, each step');
+export const windowText: z.ZodType<string> = written('a window', 'run, STEP + 10s, each step');
 /** `lossy` (a variant) or `$loss > 10%` */
 export const only: z.ZodType<string> = written('a variant name or a condition', '$loss > 10%');
 /** a plain number or an expression of parameters that gives one */
@@ -53,7 +51,7 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
     .meta({ type: ['string', 'array'] })
     .transform((input, context): readonly string[] => {
       const items: readonly unknown[] = Array.isArray(input) ? input : [input];
-      const results = items.map((one) => item.safeParse(one));
+      const results = items.map((one) => item.safeParse(one, PLAIN_MESSAGES));
       results.forEach((result, index) => {
         if (result.success) return;
         const path = Array.isArray(input) ? [index] : [];

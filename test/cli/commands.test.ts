@@ -79,12 +79,12 @@ recovery: 1s
     [['--verson'], /unknown option --verson/],
     [['lab', 'upp'], /unknown "chaos lab" command: upp\n {2}hint: did you mean up\?/],
     [['lab'], /Usage: chaos lab COMMAND/],
-    [['run'], /FILE is missing/],
+    [['run'], /missing argument FILE/],
     [['run', 'x.yml', '--sede', '1'], /unknown option --sede\n {2}hint: did you mean --seed\?/],
     [['run', 'no-such.yml'], /no-such\.yml does not exist/],
     [['run', '.'], /there are no scenarios in \./],
     [['list', 'fautls'], /did you mean faults\?/],
-    [['list', 'signals'], /FILE is missing/],
+    [['list', 'signals'], /missing argument FILE/],
     [['check', '/tmp'], /\/tmp is not a run directory/],
     [['lab', 'exec', 'a'], /no command/],
     [['lab', 'down', 'no-such-lab'], /no lab named no-such-lab is running/],
@@ -95,7 +95,7 @@ recovery: 1s
     [['run', 'x.yml', '--tag'], /--tag needs a value/],
     [['run', '/dev/zero'], /the scenario \/dev\/zero is a device, not a regular file/],
     [['init', '/dev/null'], /\/dev\/null is a file, not a directory/],
-    [['list'], /WHAT is missing: faults, observers/],
+    [['list'], /missing argument WHAT: one of faults, observers/],
   ];
   for (const [argv, message] of usageErrors) {
     it(`exits 64 without a stack: chaos ${argv.join(' ')}`, async () => {

@@ -156,7 +156,7 @@ describe('chaos compare, gate and metrics', () => {
     [['compare', 'reports@lats'], /reports@lats/],
     [['compare', 'reports@lats', 'reports'], /no batch 'lats'[^]*last/],
     [['compare', 'reports', '--tolerance', '5'], /such as 10%/],
-    [['compare', 'short'], /no batch 'previous'/],
+    [['compare', 'short'], /short has only one batch[^]*less than an hour apart/],
   ];
   for (const [argv, text] of refused) {
     it(`refuse ${argv.join(' ')}`, async () => {

@@ -15,7 +15,7 @@ describe('options for a lab host', () => {
     'lab list --on x.invalid --heartbeat 30': /--heartbeat: /,
     'lab list --on x.invalid --heartbeat 1ms': /--heartbeat: .*2s/,
     'run two-nodes --on x.invalid --detach --junit a.xml': /pass --junit to chaos attach/,
-    'run --on x.invalid': /FILE is missing/,
+    'run --on x.invalid': /missing argument FILE/,
     'report . --on x.invalid': /unknown option --on/,
   })) {
     it(`are refused before any connection: ${words}`, async () => {

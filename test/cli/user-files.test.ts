@@ -58,10 +58,7 @@ topology:
     await command(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const evil = String.raw`"\e[31mred\e]0;title\a \u202Eturned \x9b1m"`;
-    write(
-      'esc.yml',
-      text.replace(/about: .*/, `about: ${evil}`).replace('ping detects the outage', evil),
-    );
+    write('esc.yml', text.replace(/about: .*/, `about: ${evil}`).replace('the ping notices', evil));
     write('bad.yml', text.replace('name: two-nodes', `name: ${evil}`));
     for (const argv of [
       ['plan', 'esc.yml'],

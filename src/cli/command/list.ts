@@ -64,7 +64,7 @@ async function listItems(what: ListName, file: string | undefined, io: Io): Prom
       if (file === undefined) {
         throw new ChaosError(
           'usage',
-          'FILE is missing: the scenario whose signals you want to list',
+          'missing argument FILE: the scenario whose signals you want to list',
         );
       }
       return (await import('../list/signals.ts')).listSignalsOf(file, io);
@@ -80,7 +80,11 @@ function sayItems(what: ListName, items: readonly Listed[], io: Io): void {
       typeof item['unit'] === 'string' ? [item['type'], item['unit'], item['resolution']] : [];
     return [item.name, ...unit.map(String), item.description];
   });
-  for (const line of table(rows)) io.out(`${line}\n`);
+  const header =
+    what === 'signals' && rows.length > 0
+      ? [['signal', 'type', 'unit', 'resolution', 'meaning']]
+      : [];
+  for (const line of table([...header, ...rows])) io.out(`${line}\n`);
   const examples = items.filter((item) => typeof item['example'] === 'string');
   if (examples.length > 0) io.out('\nexamples\n');
   for (const item of examples) io.out(`  ${String(item['example']).replaceAll('\n', '\n  ')}\n`);

@@ -19,6 +19,11 @@ const schema = z.object({
   json: z.boolean().default(false),
 });
 
+function sweepLine(swept: readonly string[]): string {
+  if (swept.length === 0) return '';
+  return `sweep     chaos run repeats this scenario with different values for ${swept.join(', ')}; this plan shows a single run\n`;
+}
+
 export const command: Command = defineCommand({
   name: 'plan',
   about: 'show the resolved timeline of a scenario without starting anything (a dry run)',
@@ -35,7 +40,7 @@ export const command: Command = defineCommand({
   onLabHost: 'parts',
   async run({ file, seed, set, image, driver, json }, io, host) {
     await checkDriver({ driver });
-    const { plan } = await readPlan(resolveScenario(file, io), {
+    const { plan, scenario } = await readPlan(resolveScenario(file, io), {
       ...(seed !== undefined && { seed: Number(seed) }),
       set: readAssignments(set),
       images: readAssignments(image, '--image'),
@@ -44,7 +49,10 @@ export const command: Command = defineCommand({
     });
     driverFor(plan.topology, { driver });
     if (json) io.out(jsonText(plan));
-    else io.out(`${describePlan(plan).trimEnd()}\n`);
+    else
+      io.out(
+        `${describePlan(plan).trimEnd()}\n${sweepLine(Object.keys(scenario.data.sweep ?? {}))}`,
+      );
     return 0;
   },
 });

@@ -42,7 +42,10 @@ export const command: Command = defineCommand({
 
 async function prepare(settings: RunSettings, io: Io): Promise<void> {
   if (settings.file.length === 0 && !settings['last-failed']) {
-    throw new ChaosError('usage', 'FILE is missing: scenarios, or directories of scenarios');
+    throw new ChaosError(
+      'usage',
+      'missing argument FILE: give a scenario file or a directory of scenarios',
+    );
   }
   await checkDriver(settings);
   if (settings.seed !== undefined && settings.seeds !== undefined) {

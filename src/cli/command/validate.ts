@@ -102,7 +102,7 @@ function sayNotes({ file, notHonoured, drawing }: Topology, io: Io): void {
   if (drawing?.problem !== undefined) io.err(`${file}: note: ${drawing.problem}\n`);
   for (const { node, key, message, driver } of saidOnce(notHonoured)) {
     const where = node === undefined ? key : `${node}: ${key}`;
-    const by = driver === undefined ? '' : ` (--driver ${driver})`;
+    const by = driver === undefined ? '' : ` (this applies to the ${driver} driver)`;
     io.err(`${file}: note: ${where}: ${message}${by}\n`);
   }
 }

@@ -39,11 +39,11 @@ answer:
   - { when: outage > 0s, say: "Ping was down for {outage}" }
   - Ping did not detect the outage
 expect:
-  - name: ping detects the outage
+  - name: the ping notices
     eventually: not ping.ok
     of: hole.start
     within: 1s
-  - name: ping recovers
+  - name: the ping is back
     back: ping.ok
     of: hole.end
     within: 2s

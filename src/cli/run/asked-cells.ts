@@ -44,7 +44,11 @@ export async function askedCells(
     }
   }
   if (cells.length === 0 && refused.length === 0) {
-    throw new ChaosError('not-found', `no scenario has the tags ${settings.tag.join(', ')}`);
+    const tags = settings.tag.map((tag) => `'${tag}'`).join(', ');
+    throw new ChaosError(
+      'not-found',
+      `no scenario has ${settings.tag.length === 1 ? 'the tag' : 'all of the tags'} ${tags}`,
+    );
   }
   return { cells, refused };
 }

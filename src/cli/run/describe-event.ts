@@ -1,14 +1,17 @@
 import { exitText } from '../../record/exit-events.ts';
 import type { NodeEnd } from '../../record/lab-events.ts';
 import type { ConditionState, RunEvent } from '../../record/events.ts';
+import { labTime } from '../duration-text.ts';
 
 /** One line for people about a transition, without its time; undefined for what is not worth one. */
 export function describeEvent(event: RunEvent, shown?: string): string | undefined {
   switch (event.type) {
     case 'phase':
       return event.phase === 'ready' || event.phase === 'settled' ? undefined : event.phase;
-    case 'signal':
-      return `${event.signal} = ${event.value === null ? 'unknown' : (shown ?? String(event.value))}`;
+    case 'signal': {
+      const value = event.value === null ? 'unknown' : (shown ?? String(event.value));
+      return `${event.signal} = ${value}${sinceText(event)}`;
+    }
     case 'ready':
       return 'ready';
     case 'never-ready':
@@ -72,6 +75,12 @@ export function describeEvent(event: RunEvent, shown?: string): string | undefin
     default:
       return event satisfies never;
   }
+}
+
+/** Some changes are detected late: a packet only counts as lost after its timeout. Results use the time of the change. */
+function sinceText({ t, since = t }: Extract<RunEvent, { type: 'signal' }>): string {
+  const changed = labTime(since / 1e6);
+  return changed === labTime(t / 1e6) ? '' : ` (since ${changed})`;
 }
 
 function endText({ code, signal, outOfMemory }: NodeEnd): string {

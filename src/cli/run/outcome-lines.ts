@@ -79,8 +79,8 @@ export function restLine({ outcomes, refused }: Told): string {
     passed.length === 0
       ? ''
       : isAll
-        ? `All ${count} runs passed.`
-        : `${countText(passed.length, 'other run')} passed.`,
+        ? `${passed.length === 2 ? 'Both' : `All ${count}`} runs passed.`
+        : `${count} of ${countText(outcomes.length + refused.length, 'run')} passed.`,
     ...kept.map(({ cell, kept: why = '' }) => `${cell.label}  ${why}`),
   ]
     .filter((line) => line !== '')

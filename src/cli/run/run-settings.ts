@@ -103,7 +103,8 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
   keep: {
     type: 'string',
     value: 'N',
-    about: 'delete all runs except the newest N batches (a batch is the runs of one command)',
+    about:
+      'delete all runs except the newest N batches (commands less than an hour apart form one batch, unless they repeat a run)',
   },
   'last-failed': {
     type: 'boolean',

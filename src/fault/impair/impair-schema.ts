@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { bitRate, count, duration, ratio } from '../../scenario/units.ts';
+import { bitRate, count, duration, formatQuantity, ratio } from '../../scenario/units.ts';
 import type { FrameClass, Impairment } from '../../want/want.ts';
 import { matchSchema } from '../wire/frame-class.ts';
 import { LOSS_CORRELATION_REFUSED, lossSchema, type Loss } from './loss.ts';
@@ -130,7 +130,7 @@ function refusals(given: Keys): readonly (readonly [key: string, message: string
   if (jitter > delay) {
     found.push([
       'jitter',
-      "is larger than 'delay', so a packet would have to arrive before it was sent",
+      `needs a 'delay' of at least ${formatQuantity({ dimension: 'duration', value: jitter })}, because a packet cannot arrive before it is sent`,
     ]);
   }
   if (given.distribution !== undefined && jitter === 0 && given.trace === undefined) {

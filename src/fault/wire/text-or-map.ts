@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { isMap } from '../../scenario/is-map.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
 
 /**
  * A value that is written either as text (`loss: 30%`) or as a map (`loss: {burst: ...}`). zod's own union would say
@@ -16,7 +17,9 @@ export function textOrMap<T, M>(text: z.ZodType<T>, map: z.ZodType<M>): z.ZodTyp
     .unknown()
     .meta(meta)
     .transform((input, context): T | M => {
-      const result = isWrittenMap(input) ? map.safeParse(input) : text.safeParse(input);
+      const result = isWrittenMap(input)
+        ? map.safeParse(input, PLAIN_MESSAGES)
+        : text.safeParse(input, PLAIN_MESSAGES);
       if (result.success) return result.data;
       for (const issue of result.error.issues) {
         context.issues.push({ ...issue, input } as (typeof context.issues)[number]);

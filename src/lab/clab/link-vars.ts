@@ -3,6 +3,7 @@ import { isMap } from '../../scenario/is-map.ts';
 import { bitRate, count } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { LabFile } from './lab-file.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
 
 /** What `vars: {chaos: {…}}` of a link says; stock containerlab carries `vars` along and ignores them. */
 export interface ChaosVars {
@@ -46,7 +47,7 @@ export function readChaosVars(file: LabFile, path: YamlPath): ChaosVars {
     key: K,
   ): z.infer<(typeof schemas)[K]> | undefined => {
     if (!keys.includes(key)) return undefined;
-    const result = schemas[key].safeParse(file.valueAt([...at, key]));
+    const result = schemas[key].safeParse(file.valueAt([...at, key]), PLAIN_MESSAGES);
     if (result.success) return result.data as z.infer<(typeof schemas)[K]>;
     const message = `'${key}': ${result.error.issues[0]?.message ?? 'wrong'}`;
     file.complain([...at, key], { message });

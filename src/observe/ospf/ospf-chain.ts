@@ -9,7 +9,7 @@ export function ospfChain(
   return [
     ...log.losses('ospf', (summary) => {
       const [, named, router = ''] = /(\S+) hello of (\S+)/u.exec(summary) ?? [];
-      return named === protocol ? `${protocol} hellos from ${router}` : undefined;
+      return named === protocol ? `${protocol} hellos from router ID ${router}` : undefined;
     }),
     ...neighborChain(log, `${protocol} adjacency`, 'full'),
   ];

@@ -9,6 +9,20 @@ import type { Kinds } from '../kinds.ts';
 import type { Plan, PlannedCheck, PlannedCondition, PlannedStep } from '../plan.ts';
 import { roundTrips } from './round-trip.ts';
 
+/** Each text is followed by the window or the point in time. */
+const MEASURE_TEXTS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> =
+  {
+    time: (text) => `total time with ${stateText(text)}, during`,
+    count: (text) => `number of periods with ${stateText(text)}, during`,
+    longest: (text) => `longest period with ${stateText(text)}, during`,
+    value: (text) => `value of ${text}, at`,
+    p50: (text) => `median of ${text}, during`,
+    p99: (text) => `99th percentile of ${text}, during`,
+    min: (text) => `minimum of ${text}, during`,
+    max: (text) => `maximum of ${text}, during`,
+    convergence: (text) => `convergence time of ${text}, after`,
+  };
+
 /** A plan for people, as text: what would happen, when, and for how long. No line has trailing blanks. */
 export function describePlan(plan: Plan, kinds: Kinds = allKinds): string {
   return `${planLines(plan, kinds).join('\n')}\n`;
@@ -27,14 +41,18 @@ export function planLines(plan: Plan, kinds: Kinds = allKinds): readonly string[
         .map(([name, value]) => `${name}=${paramText(value)}`)
         .join(' '),
     ]),
-    ...row('watch', [
-      [...plan.observers, ...plan.probes].map(({ id, kind }) => `${id} (${kind})`).join(', '),
-    ]),
+    ...row('observe', [kindsText(plan.observers)]),
+    ...row('probes', [kindsText(plan.probes)]),
     ...row('ready', [readyText(plan)]),
     ...row('timeline', plan.steps.length === 0 ? ['no faults'] : stepLines(plan.steps, kinds)),
     ...row('impact', radiusLines(blastRadius(plan.steps, topology, kinds), topology)),
     ...row('recovery', [recoveryText(plan)]),
-    ...row('settled', [conditionsText(plan.settled)]),
+    ...row(
+      'settled',
+      plan.settled.length === 0
+        ? []
+        : [`must be true at the end of the run: ${conditionsText(plan.settled)}`],
+    ),
     ...row('measure', measureLines(plan)),
     ...row(
       'expect',
@@ -52,7 +70,7 @@ function measureLines({ measures }: Plan): readonly string[] {
   const windows = new Map<string, string[]>();
   for (const { name, form, text, window } of measures) {
     const [base = name] = name.split('[');
-    const what = `${base}: ${form} of ${text}, ${form === 'value' ? 'at' : 'during'} `;
+    const what = `${base}: ${MEASURE_TEXTS[form](text)} `;
     windows.set(what, [...(windows.get(what) ?? []), window.text]);
   }
   return [...windows].map(([what, texts]) => `${what}${texts.join(', ')}`);
@@ -166,10 +184,10 @@ function checkText(check: PlannedCheck): string {
       return `${check.text} recovers within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}, and stays true until the next fault starts or ends`;
     case 'eventually': {
       const hold = check.holdNs > 0 ? `, and stays true for ${length(check.holdNs)}` : '';
-      return `${check.text} within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}${hold}`;
+      return `${check.text} is true within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}${hold}`;
     }
     case 'that':
-      return `${check.text} at ${windowEdgeText(check.at, length)}`;
+      return `${check.text} is true at ${windowEdgeText(check.at, length)}`;
     default:
       return check satisfies never;
   }
@@ -179,6 +197,16 @@ function checkText(check: PlannedCheck): string {
 function timeText({ ready, longestNs, wallLimitNs }: Plan): string {
   const limit = wallLimitNs === null ? '' : `; stopped after ${length(wallLimitNs)} of real time`;
   return `at most ${length(ready.withinNs)} of lab time until ready, then at most ${length(longestNs)}${limit}`;
+}
+
+/** `not ping.ok` becomes `ping.ok = false`. Conditions with other operators stay as they were written. */
+function stateText(condition: string): string {
+  const [, not, signal] = /^(not )?([\w.-]+(?:\[[^\]]*\])?)$/u.exec(condition) ?? [];
+  return signal === undefined ? condition : `${signal} = ${String(not === undefined)}`;
+}
+
+function kindsText(watched: readonly { readonly id: string; readonly kind: string }[]): string {
+  return watched.map(({ id, kind }) => `${id} (${kind})`).join(', ');
 }
 
 function conditionsText(conditions: readonly PlannedCondition[]): string {

@@ -20,21 +20,26 @@ export function radiusLines(radius: BlastRadius, topology: Topology): readonly s
   const { directions, nodes, atOnce, worst } = radius;
   if (directions.length === 0 && nodes.length === 0) return [];
   const links = new Set(directions.map(({ link }) => link));
-  const wires = `faults affect ${String(links.size)} of ${String(topology.links.length)} links (${String(directions.length)} of ${String(2 * topology.links.length)} directions)`;
-  const inNodes =
-    nodes.length === 0
-      ? ''
-      : ` and ${String(nodes.length)} of ${String(topology.nodes.length)} nodes: ${list(nodes)}`;
+  const affected = [
+    ...(links.size === 0
+      ? []
+      : [
+          `${shareText(links.size, topology.links.length, 'link')} (${shareText(directions.length, 2 * topology.links.length, 'direction')})`,
+        ]),
+    ...(nodes.length === 0
+      ? []
+      : [`${shareText(nodes.length, topology.nodes.length, 'node')}: ${list(nodes)}`]),
+  ];
   return [
-    `${wires}${inNodes}`,
+    `faults affect ${affected.join(' and ')}`,
     ...linkLines([...links], directions, topology),
     ...(atOnce.length > 1
-      ? [`at most ${String(atOnce.length)} steps at once: ${list(atOnce)}`]
+      ? [`at most ${String(atOnce.length)} steps are active at the same time: ${list(atOnce)}`]
       : []),
     ...(worst === null
-      ? ['link faults leave the topology connected']
+      ? ['link faults never disconnect two nodes completely']
       : severedLines(worst.steps, worst.severed)),
-    'faults cannot cut chaos off from the lab: its control path is a pipe, not a link',
+    'chaos keeps control of the lab during faults, because it does not use the links of the lab',
   ];
 }
 
@@ -56,11 +61,11 @@ function linkLines(
   return rest > 0 ? [...lines, moreText(rest, 'link')] : lines;
 }
 
-/** 'cut (flapping, deaf), impaired (bursts)' would need them apart: 'cut, impaired (bursts, flapping, deaf)' */
+/** 'cut or impaired by steps …' */
 function whatText({ effects, steps }: ReachedDirection): string {
   return `${EFFECTS.filter((effect) => effects.includes(effect))
     .map((effect) => EFFECT_WORDS[effect])
-    .join(', ')} (${list(steps)})`;
+    .join(' or ')} by ${stepsText(steps)}`;
 }
 
 function severedLines(steps: readonly string[], severed: readonly Severed[]): readonly string[] {
@@ -68,15 +73,29 @@ function severedLines(steps: readonly string[], severed: readonly Severed[]): re
     .slice(0, MOST_SEVERED)
     .map(({ from, to, bothWays }) =>
       bothWays
-        ? `${list(from)} | ${list(to)}: cut off from each other`
-        : `${list(from)} → ${list(to)}: unreachable in this direction`,
+        ? `${groupText(from)} and ${groupText(to)} cannot reach each other`
+        : `${groupText(from)} cannot reach ${groupText(to)}`,
     );
   const rest = severed.length - MOST_SEVERED;
   return [
-    `worst case, during ${list(steps)}:`,
+    `worst case, during ${stepsText(steps)}:`,
     ...lines.map((line) => `  ${line}`),
     ...(rest > 0 ? [`  ${moreText(rest, 'group')}`] : []),
   ];
+}
+
+function shareText(count: number, total: number, noun: string): string {
+  if (count !== total) return `${String(count)} of ${String(total)} ${noun}s`;
+  if (total === 1) return `the only ${noun}`;
+  return total === 2 ? `both ${noun}s` : `all ${String(total)} ${noun}s`;
+}
+
+function stepsText(steps: readonly string[]): string {
+  return `${steps.length === 1 ? 'step' : 'steps'} ${list(steps.map((id) => `'${id}'`))}`;
+}
+
+function groupText(nodes: readonly string[]): string {
+  return nodes.length === 1 ? list(nodes) : `[${list(nodes)}]`;
 }
 
 function moreText(count: number, noun: string): string {

@@ -8,6 +8,7 @@ import { conditionsAt } from '../conditions.ts';
 import type { PlannedAct, PlannedGuard } from '../plan.ts';
 import { lengthAt } from '../plan-context.ts';
 import type { WatchedContext } from '../plan-context.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
 
 const argvSchema = commandLine();
 
@@ -46,7 +47,7 @@ function commandOf(
   const before = problems.count;
   const given = substituteParams(problems, path, argv, params);
   if (problems.count > before) return undefined;
-  const result = argvSchema.safeParse(given);
+  const result = argvSchema.safeParse(given, PLAIN_MESSAGES);
   if (result.success) return result.data;
   addIssues(problems, path, result.error, argvSchema);
   return undefined;

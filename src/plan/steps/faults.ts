@@ -11,6 +11,7 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import { targetOf } from '../target/live-target.ts';
 import type { PlanContext, WatchedContext } from '../plan-context.ts';
 import { targetKeys } from '../target/target.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
 
 /** The faults of a step, for each of its windows: what is picked is picked anew, all else is the same. */
 export function faultsOfWindows(
@@ -81,7 +82,7 @@ function readFault(
     problems.refuse(path, unfolded);
     return undefined;
   }
-  const result = kind.schema.safeParse(unfolded.written);
+  const result = kind.schema.safeParse(unfolded.written, PLAIN_MESSAGES);
   if (!result.success) {
     addIssues(problems, path, result.error, kind.schema, kind.saysWhere ? [] : targetKeys);
     return undefined;

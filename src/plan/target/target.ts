@@ -9,6 +9,7 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import type { WireDirection } from '../../want/want.ts';
 import { findEnd, towards } from './link-ends.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
 
 interface TargetText {
   readonly node?: string | readonly string[] | undefined;
@@ -76,7 +77,7 @@ export function resolveTarget(
   written: Readonly<Record<string, unknown>>,
 ): FaultTarget | undefined {
   const { problems } = context;
-  const result = targetSchema.safeParse(written);
+  const result = targetSchema.safeParse(written, PLAIN_MESSAGES);
   if (!result.success) {
     addIssues(problems, path, result.error, targetSchema);
     return undefined;

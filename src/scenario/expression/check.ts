@@ -1,7 +1,7 @@
 import type { Dimension } from '../quantity.ts';
 import { nearName } from '../near-name.ts';
 import type { Expression } from './ast.ts';
-import { nameOfType, resultOf, sameType, typed } from './dimensions.ts';
+import { nameOfType, resultOf, sameType, shortNameOfType, typed } from './dimensions.ts';
 import type { TypedExpression } from './dimensions.ts';
 import { evaluate } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
@@ -22,11 +22,7 @@ export function checkExpressionAs(
   type: ExpressionType,
 ): Expression {
   const found = checkExpression(expression, scope);
-  if (found.type !== type) {
-    throw new ExpressionError(expression.offset, `wrong type: this is ${nameOfType(found.type)}`, {
-      expected: type === 'boolean' ? 'a condition such as gw.masters <= 1' : nameOfType(type),
-    });
-  }
+  if (found.type !== type) throw wrongType(expression, found.type, type);
   return found.expression;
 }
 
@@ -46,6 +42,53 @@ export function foldParams(
     );
   }
   return { dimension: type, value, text: printExpression(expression) };
+}
+
+function wrongType(
+  expression: Expression,
+  found: ExpressionType,
+  wanted: ExpressionType,
+): ExpressionError {
+  const text = printExpression(expression);
+  const expected =
+    wanted === 'boolean'
+      ? `a condition such as ${exampleCondition(expression, found)}`
+      : nameOfType(wanted);
+  if (expression.type === 'quantity' && found === 'count' && wanted === 'duration') {
+    return new ExpressionError(
+      expression.offset,
+      `${text} has no unit; write ${text}s or ${text}ms`,
+      { expected },
+    );
+  }
+  return new ExpressionError(
+    expression.offset,
+    `${isText(expression, found)}, not ${shortNameOfType(wanted)}`,
+    { expected },
+  );
+}
+
+const EXAMPLE_COMPARISONS: Readonly<Record<ExpressionType, string>> = {
+  boolean: '== true',
+  state: '== VALUE',
+  count: '<= 1',
+  duration: '< 20ms',
+  ratio: '< 5%',
+  'bit-rate': '< 10mbit',
+  rate: '< 100/s',
+  size: '< 1500B',
+};
+
+/** A condition on the user's own signal, if the expression is one. */
+function exampleCondition(expression: Expression, type: ExpressionType): string {
+  return expression.type === 'signal'
+    ? `${expression.path} ${EXAMPLE_COMPARISONS[type]}`
+    : 'ping.loss < 5%';
+}
+
+/** 'ping.loss is a percentage' */
+function isText(expression: Expression, type: ExpressionType): string {
+  return `${printExpression(expression)} is ${shortNameOfType(type)}`;
 }
 
 function operand(written: Expression, { expression }: TypedExpression): Operand {
@@ -216,9 +259,8 @@ class Checker {
   #number(expression: Expression): { readonly expression: Expression; readonly type: Dimension } {
     const { expression: checked, type } = this.check(expression);
     if (type !== 'boolean' && type !== 'state') return { expression: checked, type };
-    const expected = 'a number, with or without a unit';
-    throw new ExpressionError(expression.offset, `wrong type: this is ${nameOfType(type)}`, {
-      expected,
+    throw new ExpressionError(expression.offset, `${isText(expression, type)}, not a number`, {
+      expected: 'a number, with or without a unit',
     });
   }
 }

@@ -18,6 +18,11 @@ export function nameOfType(type: ExpressionType): string {
   return dimensionExamples[type];
 }
 
+/** The name of a type without an example, for a value that the user wrote. */
+export function shortNameOfType(type: ExpressionType): string {
+  return type === 'boolean' ? 'a condition' : nameOfType(type).replace(/ such as .*/u, '');
+}
+
 export function typed(
   expression: Binary,
   left: TypedExpression,
@@ -36,7 +41,7 @@ export function sameType(
   if (left.type === right.type) return;
   throw new ExpressionError(
     offset,
-    `'${expression.operator}' needs the same type on both sides, but the left side is ${nameOfType(left.type)} and the right side is ${nameOfType(right.type)}`,
+    `'${expression.operator}' needs the same type on both sides, but the left side is ${shortNameOfType(left.type)} and the right side is ${shortNameOfType(right.type)}`,
     {
       expected: nameOfType(left.type),
     },
@@ -65,6 +70,6 @@ export function resultOf(
   const done = operator === '*' ? 'multiply' : 'divide';
   throw new ExpressionError(
     expression.offset,
-    `cannot ${done} ${nameOfType(left.type)} by ${nameOfType(right.type)}`,
+    `cannot ${done} ${shortNameOfType(left.type)} by ${shortNameOfType(right.type)}`,
   );
 }

@@ -37,7 +37,7 @@ export function timeOf(expression: Expression, scope: TimeScope): TimeValue {
       expression.offset,
       'only a duration can be added to a point in time',
       {
-        expected: 'bursts + 20s, bursts.start, 20s',
+        expected: 'STEP + 20s, STEP.start, 20s',
       },
     );
   }

@@ -20,7 +20,7 @@ const run: Command<RunSettings> = {
 };
 
 const refused: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
-  [[], /FILE is missing/],
+  [[], /missing argument FILE/],
   [['x.yml', '--sede', '3'], /unknown option --sede/, /did you mean --seed\?/],
   [['x.yml', '--seed'], /--seed needs a value/],
   [['x.yml', '--seed', 'abc'], /--seed: expected a whole number, not "abc"/],

@@ -55,8 +55,8 @@ describe('the lock of packages that a lab adds', () => {
     writeLabLock(locked, () => undefined);
     const text = readFileSync(file, 'utf8');
     const wrong = [
-      [text.replace(haproxy.sha256, 'a'), /regex|pattern/],
-      [text.replace(haproxy.version, String.raw`1\nPin: release *`), /regex|pattern/],
+      [text.replace(haproxy.sha256, 'a'), /^expected a SHA-256 digest/],
+      [text.replace(haproxy.version, String.raw`1\nPin: release *`), /^expected a SHA-256 digest/],
       [text.replace('chaos.packages/1', 'chaos.packages/2'), /expected "chaos\.packages\/1"/],
       [text.replace('"haproxy"', '<<<<<<< HEAD\n"haproxy"'), /./],
     ];

@@ -64,8 +64,8 @@ describe('the image of a node', () => {
     assert.deepEqual(
       versionNotices(topology, versionOf).map(({ message }) => message),
       [
-        'frrouting/frr:10.2.1: using frr 10.3 from Debian trixie instead of 10.2.1',
-        'frrouting/frr:8.40: using frr 8.4.4 from Debian bookworm instead of 8.40',
+        'frrouting/frr:10.2.1: using the built-in image "frr" 10.3 from Debian trixie instead of 10.2.1',
+        'frrouting/frr:8.40: using the built-in image "frr" 8.4.4 from Debian bookworm instead of 8.40',
         'frrouting/frr: using the built-in image "frr" 8.4.4 from Debian bookworm instead',
         'alpine:3: using the built-in image "tools" from Debian bookworm instead',
       ],
@@ -85,7 +85,7 @@ describe('the image of a node', () => {
       [
         [
           'containerlab',
-          'frrouting/frr:10.2.1: using frr 8.4.4 from Debian bookworm instead of 10.2.1; use --image frrouting/frr:10.2.1=frr@trixie to run 10.3',
+          'frrouting/frr:10.2.1: using the built-in image "frr" 8.4.4 from Debian bookworm instead of 10.2.1; use --image frrouting/frr:10.2.1=frr@trixie to run 10.3',
         ],
       ],
     );

@@ -44,6 +44,21 @@ describe('formerly', () => {
     for (const [i, { name }] of old.entries()) assert.ok(renamed[i].formerly.includes(name), name);
   });
 
+  it('explains that an unnamed check has taken over the former name', () => {
+    const { hint = '' } = problemAtMark(
+      withChecks('name: a, formerly: ¶always users-a.ok', 'during: run'),
+    );
+    assert.match(hint, /^the other check has no 'name'.* such as 'always users-a.ok \(2\)'$/);
+    const renamed = formerNames(
+      'name: a, formerly: always users-a.ok',
+      'name: b, formerly: always users-a.ok (2)',
+    );
+    assert.deepEqual(renamed, [
+      ['a', ['always users-a.ok']],
+      ['b', ['always users-a.ok (2)']],
+    ]);
+  });
+
   it('does not change what the engine reads', () => {
     const [plain, renamed] = ['name: a', 'name: a, formerly: x'].map((entry) =>
       engineFileText({ plan: plan(withChecks(entry)) } as RunFile),

@@ -8,7 +8,7 @@ const expecting = (check) => `${base}  - { name: it, ${check} }\n`;
 describe('what asks for the state that ready established', () => {
   const cases = [
     ['a recovery from the start of a fault on', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
-    ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: deaf.start, within: 5s'), /tests .* already makes it true/],
+    ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
     ['the moment of the fault', expecting('that: users-a.ok, at: deaf.start'), /'that' tests/],
     ['a fault until all is well', changed('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
     ['a trigger from the start of a fault on', changed('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
@@ -18,6 +18,19 @@ describe('what asks for the state that ready established', () => {
       assert.match(trapsIn(text).join('\n'), message);
     });
   }
+
+  it('accepts a check shortly before a fault if an earlier fault came first', () => {
+    assert.deepEqual(trapsIn(expecting('that: users-a.ok, at: deaf.start - 1s')), []);
+    assert.deepEqual(trapsIn(expecting('that: users-a.ok, at: bursts.start - 1s')), [
+      "'that' tests users-a.ok at bursts.start - 1s, but 'ready' already makes it true at that time",
+    ]);
+  });
+
+  it('does not claim that ready still applies after an earlier fault', () => {
+    assert.deepEqual(trapsIn(expecting('that: users-a.ok, at: deaf.start')), [
+      "'that' tests users-a.ok at deaf.start, before this fault has any effect, so it is probably true already",
+    ]);
+  });
 
   it('is no trap after the fault, for something new, or with back', () => {
     assert.deepEqual(trapsIn(base), []);

@@ -36,6 +36,12 @@ function judgedRun(): JudgedRun {
 describe('a run directory', () => {
   const base = scratch();
 
+  it('suggests chaos validate when it is given a scenario file', () => {
+    const file = join(base.path(), 'outage.yml');
+    writeFileSync(file, 'name: outage\n');
+    assert.throws(() => readRunFile(file), { hint: /chaos validate \S*outage\.yml/ });
+  });
+
   const run = (startedAt: string): RunFile =>
     ({
       schema: 'chaos.run/1',

@@ -71,11 +71,13 @@ describe('the import allow-list', () => {
         'scenario/b.ts': "import type {} from './c.ts';",
         'scenario/c.ts': "import './a.ts';",
       }),
-      ['a cycle of imports: scenario/a.ts -> scenario/b.ts -> scenario/c.ts -> scenario/a.ts'],
+      ['import cycle: scenario/a.ts -> scenario/b.ts -> scenario/c.ts -> scenario/a.ts'],
     );
   });
 
   it('refuses a folder that nobody owns', () => {
-    assert.deepEqual(check({ 'utils/x.ts': '' }), ['utils/x.ts: no layer of the table owns it']);
+    assert.deepEqual(check({ 'utils/x.ts': '' }), [
+      'utils/x.ts: the file belongs to no layer in scripts/check-imports.mjs',
+    ]);
   });
 });

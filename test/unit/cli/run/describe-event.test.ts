@@ -40,4 +40,13 @@ describe('a line of progress', () => {
       assert.equal(describeEvent({ t: 0, ...event }), line);
     });
   }
+
+  it('shows when a signal changed if the change was detected later', () => {
+    const change = { type: 'signal', signal: 'ping.answered', value: false, t: 3.5e9 } as const;
+    assert.equal(
+      describeEvent({ ...change, since: 2e9 }),
+      'ping.answered = false (since +0:02.000)',
+    );
+    assert.equal(describeEvent({ ...change, since: 3.5e9 - 100 }), 'ping.answered = false');
+  });
 });

@@ -25,8 +25,8 @@ describe('what several runs come to', () => {
       '      ✗  the tree never loops: tree.roots > 1 was true for 26.2 s in 1 episode',
       '      out/x-2/report.json',
     ]);
-    assert.equal(restLine(all), '2 other runs passed.');
-    assert.equal(restLine(told([ran(1, 'pass'), ran(2, 'pass')])), 'All 2 runs passed.');
+    assert.equal(restLine(all), '2 of 3 runs passed.');
+    assert.equal(restLine(told([ran(1, 'pass'), ran(2, 'pass')])), 'Both runs passed.');
   });
 
   it('stays on a screen or two when all of them fail', () => {
@@ -39,7 +39,7 @@ describe('what several runs come to', () => {
     const none = { finished: undefined, note: 'not started: interrupted' };
     const all = told([ran(1, 'pass'), ran(2, 'pass', none), ran(3, 'pass', none)]);
     assert.equal(openLines(all, io), 'NOT RUN  2 runs  not started: interrupted');
-    assert.equal(restLine(all), '1 other run passed.');
+    assert.equal(restLine(all), '1 of 3 runs passed.');
     const unwritten = told([ran(1, 'pass', { note: 'reports not written' })]);
     assert.match(openLines(unwritten, io), /^pass {2}x seed 1 .*\(reports not written\)/);
   });
@@ -50,6 +50,6 @@ describe('what several runs come to', () => {
     const note = 'kept from an interrupted loop: ran 2026';
     const kept = told([ran(1, 'pass', { note, kept: note }), ran(2, 'pass')]);
     assert.equal(openLines(kept, io), '');
-    assert.equal(restLine(kept), `All 2 runs passed.\nx seed 1  ${note}`);
+    assert.equal(restLine(kept), `Both runs passed.\nx seed 1  ${note}`);
   }); // prettier-ignore
 });

@@ -57,7 +57,7 @@ describe('impair', () => {
     [
       'more jitter than delay',
       { delay: '1ms', jitter: '2ms' },
-      /^jitter: 'jitter' is larger than 'delay'/,
+      /^jitter: 'jitter' needs a 'delay' of at least \d+ms, because a packet cannot arrive before it is sent/,
     ],
     ['a distribution of no jitter', { delay: '1ms', distribution: 'normal' }, /^distribution: /],
     ['reorder without a delay', { reorder: '1%' }, /^reorder: 'reorder' needs 'delay'/],
@@ -89,7 +89,7 @@ describe('impair', () => {
       { loss: { gemodel: { p: '0%', r: '0%' } } },
       /^loss.gemodel: .*never changes state/,
     ],
-    ['an unknown class', { delay: '1ms', match: 'vrp' }, /^match: .*"vrrp"/],
+    ['an unknown class', { delay: '1ms', match: 'vrp' }, /^match: expected one of .*\bvrrp\b/],
     [
       'ports of ARP',
       { delay: '1ms', match: { protocol: 'arp', flow: { 'source-port': 1 } } },

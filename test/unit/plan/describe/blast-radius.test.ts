@@ -136,12 +136,12 @@ describe('the blast radius of a plan', () => {
     ];
     assert.deepEqual(radiusLines(blastRadius(steps, line, allKinds), line), [
       'faults affect 2 of 4 links (4 of 8 directions) and 1 of 5 nodes: c',
-      'sw1~sw2: sw1 → sw2 cut, impaired (bursts, cut); sw2 → sw1 impaired (bursts)',
-      'sw2~c (sw2 ↔ c): cut (dead)',
-      'at most 2 steps at once: bursts, cut',
-      'worst case, during dead:',
-      '  a, sw1, sw2, b | c: cut off from each other',
-      'faults cannot cut chaos off from the lab: its control path is a pipe, not a link',
+      "sw1~sw2: sw1 → sw2 cut or impaired by steps 'bursts', 'cut'; sw2 → sw1 impaired by step 'bursts'",
+      "sw2~c (sw2 ↔ c): cut by step 'dead'",
+      'at most 2 steps are active at the same time: bursts, cut',
+      "worst case, during step 'dead':",
+      '  [a, sw1, sw2, b] and c cannot reach each other',
+      'chaos keeps control of the lab during faults, because it does not use the links of the lab',
     ]);
     assert.deepEqual(radiusLines(blastRadius([], line, allKinds), line), []);
   }); // prettier-ignore

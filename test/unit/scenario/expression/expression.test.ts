@@ -157,9 +157,14 @@ describe('scenario/expression', () => {
       ['gw.gap + 1 > 2s', 9, /'\+' needs the same type/],
       ['gw.gap * gw.gap > 1s', 0, /cannot multiply a duration/],
       ['flow.rate > 100/s', 12, /right side is a rate/],
-      ['users-a.ok and gw.masters', 15, /this is a plain number/, /condition/],
-      ['not gw.masters', 4, /this is a plain number/],
-      ['users-a.ok < true', 0, /this is a boolean/],
+      [
+        'users-a.ok and gw.masters',
+        15,
+        /^gw.masters is a plain number, not a condition$/,
+        /condition/,
+      ],
+      ['not gw.masters', 4, /^gw.masters is a plain number, not a condition$/],
+      ['users-a.ok < true', 0, /^users-a.ok is a condition, not a number$/],
       ['tree.state["sw-a","eth3"] == fowarding', 29, /not a state/, /forwarding/],
       ['tree.state["sw-a","eth3"] in [up]', 30, /not a state/],
       ['[1, 2] == 1', 0, /unexpected '\['/],
@@ -206,8 +211,8 @@ describe('scenario/expression', () => {
       ['2 * bursts', 0, /only a duration can be added/],
       ['bursts + cut[1]', 9, /two points in time/],
       ['20s - bursts', 6, /subtracted from a point in time/],
-      ['20', 0, /this is a plain number/],
-      ['30%', 0, /this is a percentage/],
+      ['20', 0, /^20 has no unit; write 20s or 20ms$/],
+      ['30%', 0, /^30% is a percentage, not a duration$/],
     ];
     for (const [source, offset, message] of mistakes) {
       it(`refuses ${source}`, () => {
