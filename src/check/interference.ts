@@ -12,7 +12,9 @@ export function interferences(run: RunFile, events: readonly RunEvent[]): readon
   return events.flatMap((event) => {
     if (event.type === 'guard' && !read.has(`guard.${event.guard}`)) {
       const what = event.then === 'stop' ? 'stopped the timeline' : `ended step '${event.step}'`;
-      return [`guard '${event.guard}' ${what} at ${textOfNs(event.t)}: ${event.text}`];
+      return [
+        `guard '${event.guard}' ${what} at ${textOfNs(event.t)}, because its condition was met: ${event.text}`,
+      ];
     }
     if (event.type === 'act' && event.rc !== event.expected) {
       const wrong = `exit code ${String(event.rc)} (expected ${String(event.expected)})`;

@@ -115,7 +115,8 @@ function skippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, string> 
     events.flatMap((event) => {
       if (event.type !== 'skipped') return [];
       const unmet = (event.conditions ?? []).filter((condition) => condition.value !== true);
-      const last = unmet.length === 0 ? '' : ` (at the end ${unmet.map(conditionText).join('; ')})`;
+      const last =
+        unmet.length === 0 ? '' : `; when the wait ended: ${unmet.map(conditionText).join('; ')}`;
       return [[event.step, `${event.reason}${last}`] as const];
     }),
   );

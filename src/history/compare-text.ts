@@ -123,7 +123,9 @@ function measureLines(
   ]);
   const differing = isVerbose ? [] : sorted.differing.map((measure) => cells('?', measure));
   return [
-    ...(moved.length === 0 ? [] : table([[...HEAD, '95 % confidence'], ...moved])),
+    ...(moved.length === 0
+      ? []
+      : table([[...HEAD, isVerbose ? 'result / 95 % confidence' : '95 % confidence'], ...moved])),
     ...(differing.length === 0
       ? []
       : [

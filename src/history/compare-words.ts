@@ -40,13 +40,15 @@ export function runsText({ runs, outcomes }: ComparedRuns): string {
   return `${countText(runs.length, 'run')}: ${counts.join(', ')}`;
 }
 
-/** Its mean; of what is no number how often it was what: 'fw-a 8x, fw-b 2x' */
+/** Its mean; of what is no number how often it was what: 'fw-a in 8 of 10, fw-b in 2 of 10' */
 export function middleText(values: readonly Value[], unit: string): string {
   if (values.length === 0) return '-';
   const numbers = values.filter((value) => typeof value === 'number');
   if (numbers.length === values.length) return measureText({ value: mean(numbers), unit });
   const counts = [...groupBy(values, String)].sort(([, a], [, b]) => b.length - a.length);
-  return counts.map(([value, own]) => `${value} ${String(own.length)}x`).join(', ');
+  return counts
+    .map(([value, own]) => `${value} in ${String(own.length)} of ${String(values.length)}`)
+    .join(', ');
 }
 
 /** '1.91 s → 3.4 s' */

@@ -1,7 +1,7 @@
 import { countText } from '../check/words.ts';
 import { visibleTexts } from '../report/visible-texts.ts';
 import { renameLines } from './compare-words.ts';
-import type { Finding, Gate, RunSet } from './gate.ts';
+import { sharedRunCount, withoutCandidate, type Finding, type Gate, type RunSet } from './gate.ts';
 
 const HEADLINES: Readonly<Record<Gate['outcome'], string>> = {
   'nothing-worse': 'PASS   nothing is worse than the baseline',
@@ -15,7 +15,15 @@ export function comparedText(baseline: RunSet, candidate: RunSet): string {
     const newest = runs.at(-1)?.startedAt.slice(0, 16).replace('T', ' ');
     return `${countText(runs.length, 'run')}${newest === undefined ? '' : `, the newest from ${newest} UTC`}`;
   };
-  return `tested    ${describe(candidate)}\nbaseline  ${describe(baseline)}\n`;
+  const used = withoutCandidate(baseline, candidate);
+  const leftOut = baseline.runs.length - used.runs.length;
+  const shared = sharedRunCount(used, candidate);
+  const notes = [
+    ...(leftOut > 0 ? [`${countText(leftOut, 'run')} from the tested commands left out`] : []),
+    ...(shared > 0 ? [`includes ${countText(shared, 'tested run')} with no other baseline`] : []),
+  ];
+  const note = notes.length === 0 ? '' : ` (${notes.join('; ')})`;
+  return `tested    ${describe(candidate)}\nbaseline  ${describe(used)}${note}\n`;
 }
 
 /** For a terminal: the outcome, its reasons, and the failures and renames that the gate accepted. */

@@ -7,7 +7,7 @@ import { checkObjection, measureObjection, type Objection } from './gate-rules.t
 import { lastingRegressions } from './lasting-regressions.ts';
 import { variantKey } from './latest-results.ts';
 import { inconclusiveRuns } from './missing-evidence.ts';
-import { newestNight } from './nights.ts';
+import { newestNight, runsByNight } from './nights.ts';
 import type { NotRun } from './page-data.ts';
 import { checkRenamer, renamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
@@ -75,6 +75,7 @@ export function gateOf(
   const unknown = [
     ...absentRuns(baseline, candidate),
     ...unmatchedScenarios(comparison, baseline, candidate),
+    ...comparedWithThemselves(earlier, givenCandidate),
     ...incompleteScenarios(comparison),
     ...findings(false),
   ];
@@ -109,8 +110,7 @@ function checksWhere(
 }
 
 /** A run is no evidence for itself. Only a scenario whose runs all pass may be its own baseline. */
-function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
-  const identityOf = (run: RunEntry): string => JSON.stringify([run.id, run.startedAt, run.digest]);
+export function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
   const tested = new Set(candidate.runs.map(identityOf));
   const runs = [...groupBy(baseline.runs, variantKey).values()].flatMap((own) => {
     const shared = own.filter((run) => tested.has(identityOf(run)));
@@ -119,6 +119,27 @@ function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
     return others.length === 0 && shared.every(({ outcome }) => outcome === 'pass') ? own : others;
   });
   return { ...baseline, runs };
+}
+
+function identityOf(run: RunEntry): string {
+  return JSON.stringify([run.id, run.startedAt, run.digest]);
+}
+
+/** Several batches that are their own baseline would hide a regression from one of them to the next. */
+function comparedWithThemselves(baseline: RunSet, candidate: RunSet): readonly Finding[] {
+  const inBaseline = new Set(baseline.runs.map(identityOf));
+  const why =
+    'the baseline contains only the tested runs. To compare the last batch with earlier ones, use DIR@last --baseline DIR@earlier';
+  return [...groupBy(candidate.runs, variantKey).values()]
+    .filter((runs) => runsByNight(runs).length > 1)
+    .filter((runs) => newestNight(runs).some((run) => inBaseline.has(identityOf(run))))
+    .map((runs) => ({ scenario: scenarioText(runs[0]!), what: 'baseline', why }));
+}
+
+/** The number of baseline runs that are also tested runs. */
+export function sharedRunCount(baseline: RunSet, candidate: RunSet): number {
+  const tested = new Set(candidate.runs.map(identityOf));
+  return baseline.runs.filter((run) => tested.has(identityOf(run))).length;
 }
 
 function placeOf({ scenario, what }: Finding): string {

@@ -96,11 +96,24 @@ function faultsBefore({
 }
 
 /** The description of a fault without what it does in detail: 'cut: black-hole to-r2' */
-export function faultName({ id, describe, describeEach = [describe] }: PlannedStep): string {
-  const short = describeEach.map((text) =>
-    (text.split(': ')[0] ?? '').replaceAll(/ \([^)]*\)/gu, ''),
-  );
+export function faultName({
+  id,
+  describe,
+  describeEach = [describe],
+  faults,
+}: PlannedStep): string {
+  const short = describeEach.map((text, i) => {
+    const name = (text.split(': ')[0] ?? '').replaceAll(/ \([^)]*\)/gu, '');
+    const service = serviceOf(faults[i]?.params);
+    // Without the service, "kill r2" would read as if the whole node was killed.
+    return service === undefined ? name : name.replace(' ', () => ` ${service} on `);
+  });
   return `${id}: ${short.join(', ')}`;
+}
+
+function serviceOf(params: unknown): string | undefined {
+  const hasService = typeof params === 'object' && params !== null && 'service' in params;
+  return hasService && typeof params.service === 'string' ? params.service : undefined;
 }
 
 function momentAt(t: number): string {
@@ -109,9 +122,12 @@ function momentAt(t: number): string {
 
 function eventLines(source: ExcerptSource): readonly Line[] {
   const last = new Map<string, string>();
+  const actions = new Set(
+    source.plan.steps.filter(({ act }) => act !== undefined).map(({ id }) => id),
+  );
   return source.events.flatMap((event): Line[] => {
     if (event.type === 'signal') return signalLines(event, last, source);
-    const text = describe(event);
+    const text = describe(event, actions);
     return text === undefined ? [] : [{ t: event.t, rank: 0, text }];
   });
 }
@@ -131,10 +147,10 @@ function signalLines(
   return [{ t: event.since ?? event.t, rank: signals.includes(signal) ? 0 : 2, signal, text }];
 }
 
-function describe(event: RunEvent): string | undefined {
+function describe(event: RunEvent, actions: ReadonlySet<string>): string | undefined {
   switch (event.type) {
     case 'edge':
-      return `fault  ${event.step} ${stepEdgeText(event)}`;
+      return `${actions.has(event.step) ? 'action' : 'fault '} ${event.step} ${stepEdgeText(event)}`;
     case 'service-exited':
       return `exit   ${event.service} on ${event.node} (${event.signal ?? String(event.code)})`;
     case 'gap':

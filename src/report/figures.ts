@@ -12,11 +12,13 @@ export function msText(ms: number): string {
   return textOfNs(ms * 1e6);
 }
 
-/** '+4.2 s (total)', '-1 episode (episodes)' */
+/** '+4.2 s in total', '-1 episode' */
 export function marginText(margin: ReportCheck['margin']): string {
   if (margin === null) return '';
   const sign = margin.value > 0 ? '+' : '';
-  const of = margin.of === 'within' || margin.of === 'episodes' ? '' : ` (${margin.of})`;
+  const of = { longest: ' for the longest episode', total: ' in total', within: '', episodes: '' }[
+    margin.of
+  ];
   if (margin.unit === 'episodes') {
     const plural = Math.abs(margin.value) === 1 ? 'episode' : 'episodes';
     return `${sign}${String(margin.value)} ${plural}`;

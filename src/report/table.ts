@@ -231,8 +231,10 @@ export function tableText(written: RunTable, width = 80): string {
     const index = table.measures.findIndex((measure) => measure.name === name);
     return `${name} ${cellText(table.rows[0]?.values[index] ?? null, unit)}`;
   });
+  const spread = measureLines(all, left);
+  const isMixed = compared.length > 0 && spread.length > 0;
   const blocks = [
-    measureLines(all, left),
+    isMixed ? ['all parameter values together:', ...spread] : spread,
     isSummedUp ? filled(`identical in all runs: ${figures.join(', ')}`, width) : [],
     fits ? compared : [],
   ].filter(({ length }) => length > 0);

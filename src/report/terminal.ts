@@ -1,7 +1,7 @@
 import { expectedFailureNames } from '../check/verdict.ts';
 import { countText, sentence } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
-import { budgetText, commandText, kernelText, msText, OUTCOME_WORDS, whenText } from './figures.ts';
+import { commandText, kernelText, limitText, msText, OUTCOME_WORDS, whenText } from './figures.ts';
 import { sentencesOf } from './ledger-words.ts';
 import {
   labeled,
@@ -138,7 +138,14 @@ function knownLines(checks: readonly ReportCheck[], paint: Paint): string[] {
 function overText([over]: ReportCheck['budget']): string {
   if (over === undefined) return '';
   const isTimeWithoutLimit = over.allowed === 0 && over.unit === 'ms' && over.observed !== null;
-  return isTimeWithoutLimit ? `violated for ${msText(over.observed ?? 0)}` : budgetText([over]);
+  if (isTimeWithoutLimit) return `violated for ${msText(over.observed ?? 0)}`;
+  const label = {
+    longest: 'longest violation ',
+    total: 'total violation time ',
+    within: '',
+    episodes: '',
+  }[over.of];
+  return `${label}${limitText(over)}`;
 }
 
 /** What failed is a block of its own, and so is what alone could not be judged; of several of those why is enough. */

@@ -74,8 +74,7 @@ export const command: Command = defineCommand({
       args.after === undefined
         ? [`${args.before}@previous`, `${args.before}@last`]
         : [args.before, args.after];
-    const young = sideOf(after);
-    const old = args.after === undefined ? previousBatch(args.before) : sideOf(before);
+    const [old, young] = [sideOf(before), sideOf(after)];
     const compared = compareRuns(old.runs, young.runs, { tolerance });
     const comparison = {
       ...compared,
@@ -99,22 +98,6 @@ interface Side extends RunSet {
 
 function sideOf(text: string): Side {
   return { ...runSetOf(text), directory: placeOf(text).directory };
-}
-
-/** The caller has read the last batch of `directory`, so a usage error can only mean that there is no other batch. */
-function previousBatch(directory: string): Side {
-  try {
-    return sideOf(`${directory}@previous`);
-  } catch (error) {
-    if (!(error instanceof ChaosError) || error.code !== 'usage') throw error;
-    throw new ChaosError(
-      'usage',
-      `${directory} has only one batch, so there is nothing to compare`,
-      {
-        hint: 'commands less than an hour apart form one batch, unless they repeat a scenario with the same seed and parameters. To compare two runs, name both run directories',
-      },
-    );
-  }
 }
 
 /** Adds the parameters and files that differ between the last runs of the two sides. */

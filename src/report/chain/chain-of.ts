@@ -198,7 +198,7 @@ function nearestFirst(events: readonly Told[], { fromNs, toNs }: Span): readonly
 }
 
 function checkEvents(
-  { form, budget, window }: CheckResult,
+  { form, budget, window, violations }: CheckResult,
   { fromNs, toNs }: Span,
   blamed: readonly SignalHistory[],
   tooShort: Span | undefined,
@@ -214,11 +214,15 @@ function checkEvents(
     };
   };
   if (fromNs === toNs) return [told(fromNs, 'the check fails')];
+  const isLastOfSeveral = form === 'back' && violations.length > 1;
+  const which = isLastOfSeveral
+    ? `the last of ${String(violations.length)} violations`
+    : 'the violation';
   // Nothing has gone wrong yet when an `eventually` check starts.
   const [begins, ends] =
     form === 'eventually'
       ? ['the check starts waiting', 'the condition is met']
-      : ['the violation begins', 'the violation ends'];
+      : [`${which} begins`, 'the violation ends'];
   const events = [told(fromNs, begins)];
   if (tooShort !== undefined) {
     const lasted = textOfNs(tooShort.toNs - tooShort.fromNs);

@@ -19,7 +19,7 @@ function act(rc: number | null, problem?: string): RunEvent {
 describe('what kept a run from being what was asked for', () => {
   it('is a guard that nobody named', () => {
     const { run } = makeRun({});
-    assert.deepEqual(interferences(run, [guard]), ["guard 'storm' ended step 'bursts' at 12 s: x > 1"]);
+    assert.deepEqual(interferences(run, [guard]), ["guard 'storm' ended step 'bursts' at 12 s, because its condition was met: x > 1"]);
   }); // prettier-ignore
 
   it('is none that a check reads: that is data', () => {

@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { comparisonText } from '../../../src/history/compare-text.ts';
 import { comparisonHtml } from '../../../src/history/comparison-page/comparison-html.ts';
-import { gateText } from '../../../src/history/gate-text.ts';
+import { comparedText, gateText } from '../../../src/history/gate-text.ts';
 import { compareRuns } from '../../../src/history/compare.ts';
+import { middleText } from '../../../src/history/compare-words.ts';
 import { gateOf, type Gate } from '../../../src/history/gate.ts';
 import { openMetrics } from '../../../src/history/open-metrics.ts';
 import { packHistory } from '../../../src/history/packed.ts';
@@ -214,11 +215,53 @@ describe('the text of gate and compare', () => {
     );
   });
 
+  it('counts the runs that had each text value', () => {
+    assert.equal(middleText(['a', 'b', 'a'], ''), 'a in 2 of 3, b in 1 of 3');
+  });
+
   it('names a scenario that ran on one side only', () => {
     const before = [failing, runOn(10, [], { scenario: 'other' })];
     assert.match(gateText(gate(before, [renamed])), /^\? scenario other$/m);
     const text = comparisonText(compareRuns(before, [renamed], options));
     assert.match(text, /^only in the earlier runs: other$/m);
+  });
+});
+
+describe('a baseline that contains the tested runs', () => {
+  const [first, second] = [10, 11].map((day) => runOn(day, [check('a')]));
+  const other = { scenario: 'other' };
+
+  it('does not pass the gate if it has several batches and no other runs', () => {
+    const { outcome, unknown } = gate([first, second], [first, second]);
+    assert.equal(outcome, 'unknown');
+    assert.match(unknown[0].why, /^the baseline contains only the tested runs/);
+  });
+
+  it('is pointed out if it has a single batch', () => {
+    const only = { runs: [first], notRun: [], unreadable: [] };
+    assert.match(comparedText(only, only), /\(includes 1 tested run with no other baseline\)/);
+  });
+
+  it('passes with a new scenario next to one that has a baseline', () => {
+    const added = runOn(11, [check('a')], other);
+    assert.equal(gate([first, second, added], [second, added]).outcome, 'nothing-worse');
+  });
+
+  it('does not pass if several batches of one scenario are their own baseline', () => {
+    const both = [10, 11].map((day) => runOn(day, [check('a')], other));
+    const { unknown } = gate([first, second, ...both], [second, ...both]);
+    assert.deepEqual(
+      unknown.map(({ scenario, what }) => [scenario, what]),
+      [['other', 'baseline']],
+    );
+  });
+
+  it('is counted without them', () => {
+    const rest = { notRun: [], unreadable: [] };
+    assert.match(
+      comparedText({ runs: [first, second], ...rest }, { runs: [second], ...rest }),
+      /^baseline {2}1 run, the newest from 2026-12-10 02:00 UTC \(1 run from the tested commands left out\)$/m,
+    );
   });
 });
 

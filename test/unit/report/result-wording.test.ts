@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { conditionText } from '../../../src/check/conditions-text.ts';
 import { sentence } from '../../../src/check/words.ts';
 import type { HostEvent } from '../../../src/record/events.ts';
+import type { PlannedStep } from '../../../src/plan/plan.ts';
+import { faultName } from '../../../src/report/excerpt.ts';
 import { budgetText, limitText } from '../../../src/report/figures.ts';
 import { effectText, verificationText } from '../../../src/report/judged.ts';
 import { junitXml } from '../../../src/report/junit.ts';
@@ -153,6 +155,30 @@ describe('the description of a check', () => {
       lines.map((line) => line.trim()),
       ['20.000 s  signal rtt: 0 ms -> 5 ms'],
     );
+  });
+
+  it('describes a negated signal by its own value', () => {
+    const condition = { text: 'not ping.ok', value: false, signals: { 'ping.ok': true } };
+    assert.equal(conditionText(condition), 'ping.ok is true');
+  });
+
+  it('says that the chain shows the last of several outages', () => {
+    const signals = { 'ping.ok': [[-1, true], [21, false], [22, true], [30, false], [31, true]] } as const; // prettier-ignore
+    const [{ chain }] = reportOf({ signals, checks: [back('ping.ok', CUT, 2)] }).checks;
+    assert.equal(chain?.events[0].text, 'the last of 2 violations begins: ping.ok = false');
+  });
+
+  it('names the service that a fault kills', () => {
+    const faults = [{ kind: 'kill', params: { service: 'bgpd' } }];
+    const step = { id: 'cut', describe: 'kill r2: SIGKILL to bgpd', faults };
+    assert.equal(faultName(step as unknown as PlannedStep), 'cut: kill bgpd on r2');
+  });
+
+  it('does not call an action a fault', () => {
+    const step = { id: 'cut', describe: 'run ip', active: [], faults: [], act: { node: 'a' } };
+    const plan = { steps: [step] } as unknown as Spec['plan'];
+    const { excerpt } = reportOf({ plan, checks: [always('ping.ok')] }).checks[0];
+    assert.match(excerpt.join('\n'), /action cut starts/u);
   });
 
   it('says "both" of two passed checks', () => {

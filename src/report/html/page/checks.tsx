@@ -237,7 +237,7 @@ function Violations({ check }: { readonly check: ReportCheck }) {
   const more = violations.length + furtherOf(check).count - MOST_BUTTONS;
   return (
     <p class="when">
-      <span>{violations.length === 1 ? 'Violation at' : 'Violations at'}</span>
+      <span>{`${violations.length === 1 ? 'Violation' : 'Violations'}${check.outcome === 'pass' ? ' within the limits,' : ''} at`}</span>
       {violations.slice(0, MOST_BUTTONS).map((violation) => (
         <button
           type="button"
