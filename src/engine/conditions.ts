@@ -35,6 +35,11 @@ export interface HoldOptions {
   readonly withinNs: number;
   readonly now: () => number;
   readonly signal: AbortSignal;
+  /**
+   * Waits for signal values that are still outstanding. It is called once, when the hold is first complete, and the
+   * conditions must stay true until it resolves.
+   */
+  readonly confirm?: () => Promise<void>;
 }
 
 /**
@@ -49,6 +54,8 @@ export async function waitUntilHeld(options: HoldOptions): Promise<number | null
     let heldFromNs: number | null = null;
     let timer: NodeJS.Timeout | undefined;
     let over = false;
+    let { confirm } = options;
+    let isConfirming = false;
     const finish = (settle: () => void): void => {
       over = true;
       clearTimeout(timer);
@@ -64,6 +71,18 @@ export async function waitUntilHeld(options: HoldOptions): Promise<number | null
       if (allHold(conditions, board)) heldFromNs ??= nowNs;
       else heldFromNs = null;
       if (heldFromNs !== null && nowNs - heldFromNs >= holdNs) {
+        if (confirm !== undefined) {
+          isConfirming = true;
+          confirm().then(
+            () => {
+              isConfirming = false;
+              look();
+            },
+            (error: Error) => finish(() => reject(error)),
+          );
+          confirm = undefined;
+        }
+        if (isConfirming) return;
         const from = heldFromNs;
         finish(() => {
           resolve(from);

@@ -25,10 +25,13 @@ import { Timeline } from './timeline/timeline.ts';
 import { Watches } from './watches.ts';
 import { roomFailure, whyEnded } from './why-ended.ts';
 import { isWorthALine } from './worth-a-line.ts';
+import { signalsOf } from '../scenario/expression/evaluate.ts';
 
 /** Lab time. In warp a second passes in 20 ms, and to wake up for nothing is a good part of what a quiet one costs. */
 const FLUSH_EVERY_MS = { real: 500, warp: 2000 } as const;
 const BEAT_EVERY_MS = { real: 1000, warp: 2000 } as const;
+/** Recovery cannot end before the probes have results for this much traffic after the last step. */
+const RECOVERY_CONFIRMATION_NS = 1_000_000_000;
 
 /** What the phases of a run share. */
 interface Run extends LabSite {
@@ -244,12 +247,17 @@ async function becomeReady(run: Run, lab: StartedLab): Promise<boolean> {
 async function recover(run: Run): Promise<void> {
   const { room, log, board, abort } = run;
   const { recovery } = run.file.plan;
-  run.timeline.recoverFrom(room.now());
+  const startNs = room.now();
+  run.timeline.recoverFrom(startNs);
   if (recovery.type === 'time') {
     await run.timeline.sleep(recovery.forNs, abort.signal);
     return;
   }
+  // A probe reports a lost packet only after its timeout, so a short hold could end on values from before the last step.
+  const signals = recovery.conditions.flatMap(({ expression }) => signalsOf(expression));
+  const confirmedToNs = startNs + Math.min(recovery.holdNs, RECOVERY_CONFIRMATION_NS);
   const sinceNs = await waitUntilHeld({
+    confirm: () => run.watches.probesKnown(signals, confirmedToNs),
     conditions: recovery.conditions,
     board,
     holdNs: recovery.holdNs,

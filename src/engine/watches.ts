@@ -96,6 +96,14 @@ export class Watches {
     await Promise.all(this.#watches.flatMap((watch) => watch.known?.(toNs) ?? []));
   }
 
+  /** Like `known`, but only for the probes that provide these signals. */
+  async probesKnown(paths: readonly string[], toNs: number): Promise<void> {
+    const probes = this.#context.plan.probes.filter(({ id }) =>
+      paths.some((path) => path.startsWith(`${id}.`)),
+    );
+    await Promise.all(probes.flatMap(({ id }) => this.#byId.get(id)?.known?.(toNs) ?? []));
+  }
+
   async stop(): Promise<void> {
     const watches = this.#watches;
     await Promise.all(watches.map((watch) => watch.stop()));
