@@ -22,7 +22,7 @@ export function judgeVerdict(
   times: RunTimes,
 ): VerdictAxis {
   const [missing] = failedCommands(events);
-  const otherLab = missing === undefined ? '' : `the lab does not match its file: ${missing}`;
+  const otherLab = missing === undefined ? '' : `the lab setup was incomplete: ${missing}`;
   if (!times.ready) {
     const reason = [neverReady(events, times), otherLab].filter((text) => text !== '').join('; ');
     return { outcome: 'inconclusive', reason };

@@ -70,9 +70,9 @@ function scenarioLines(one: ComparedScenario, sorted: Sorted, shown: Shown): rea
   return [
     scenarioText(one),
     ...indented([
-      ['before', runsText(before)],
-      ['after', runsText(after)],
-      ['changed', changedText(one)],
+      ['before:', runsText(before)],
+      ['after:', runsText(after)],
+      ['changed:', changedText(one)],
     ]),
     ...(unrepeatable.length > 0 ? [`  ! ${unrepeatableText(unrepeatable.length)}`] : []),
     ...one.missing.map(({ what, why }) => `  ? ${what}: ${why}`),

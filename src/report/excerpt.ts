@@ -103,7 +103,8 @@ export function faultName({
   faults,
 }: PlannedStep): string {
   const short = describeEach.map((text, i) => {
-    const name = (text.split(': ')[0] ?? '').replaceAll(/ \([^)]*\)/gu, '');
+    // The ends of a link are kept only for a one-way fault, where they give its direction.
+    const name = (text.split(': ')[0] ?? '').replaceAll(/ \([^)→]*\)/gu, '');
     const service = serviceOf(faults[i]?.params);
     // Without the service, "kill r2" would read as if the whole node was killed.
     return service === undefined ? name : name.replace(' ', () => ` ${service} on `);

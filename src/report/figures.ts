@@ -29,7 +29,7 @@ export function marginText(margin: ReportCheck['margin']): string {
 /** '61.2 s to 69.3 s' */
 export function spanMsText({ fromMs, toMs }: ReportSpan): string {
   const at = (ms: number): string => `${trimmed(ms / 1e3, 2)} s`;
-  return fromMs === toMs ? at(fromMs) : `${at(fromMs)} to ${at(toMs)}`;
+  return at(fromMs) === at(toMs) ? at(fromMs) : `${at(fromMs)} to ${at(toMs)}`;
 }
 
 /** The first few violations, and how many more. */

@@ -20,9 +20,8 @@ export type ConvergenceOutcome =
 export function whyNotConverged(id: string, outcome: ConvergenceOutcome, window: string): string {
   if (outcome === 'unaffected') return `${id} saw no change in ${window}`;
   if (outcome === 'no-reroute') return `${id} was not rerouted in ${window}`;
-  const missed = `${id} did not converge and stay stable for 5 s in ${window}`;
-  if (outcome !== 'too-early') return missed;
-  return `${missed}: it had recovered, but the window ended too early. Extend the step or \`recovery\``;
+  if (outcome !== 'too-early') return `${id} did not converge and stay stable for 5 s in ${window}`;
+  return `${id} recovered, but the next event or the end of the run came before it had been stable for 5 s: make the step or 'recovery' longer`;
 }
 
 /** What one event did to the packets of a probe, by their times of sending. */

@@ -52,6 +52,16 @@ describe('latency measures', () => {
     assert.deepEqual([n, unit, resolution?.toFixed(2), notes], [100, 'ms', '0.80', []]);
   });
 
+  it('are plotted as round-trip time if every probe measures one', () => {
+    const { run, events } = makeRun({
+      plan: { probes: [{ id: 'ping', ok: { windowNs: 0 } }] },
+      more: spikes,
+    });
+    const source = { events, plan: run.plan, span: { fromNs: 0, toNs: 10 * S }, inForce: [] };
+    const { histories } = checkContext(run, events);
+    assert.equal(plotsOf({ ...source, histories }).at(-1)?.name, 'round-trip time');
+  });
+
   it('agree with the highest delay in the summary of the plot', () => {
     const { plan } = makeRun({ plan: { probes: [{ id: 'ping' }] } }).run;
     const span = { fromNs: 0, toNs: 10 * S };

@@ -174,6 +174,15 @@ describe('the table of several runs', () => {
     }
   });
 
+  it('says when its statistics mix several parameter values', () => {
+    const swept = reports.map((one, i) => ({
+      ...one,
+      run: { ...one.run, variant: [`loss=${String(i)}%`] },
+    }));
+    assert.match(tableText(tableOf(swept)), /^all parameter values together:\nmeasure /m);
+    assert.doesNotMatch(tableText(table), /all parameter values/);
+  });
+
   it('counts the values of a measure that is no number', () => {
     const [first] = reports;
     const [measure] = first?.measures ?? [];

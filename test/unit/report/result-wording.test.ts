@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { conditionText } from '../../../src/check/conditions-text.ts';
+import { whyNotConverged } from '../../../src/check/convergence/flow-convergence.ts';
 import { sentence } from '../../../src/check/words.ts';
 import type { HostEvent } from '../../../src/record/events.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
 import { faultName } from '../../../src/report/excerpt.ts';
-import { budgetText, limitText } from '../../../src/report/figures.ts';
+import { budgetText, limitText, spanMsText } from '../../../src/report/figures.ts';
 import { effectText, verificationText } from '../../../src/report/judged.ts';
 import { junitXml } from '../../../src/report/junit.ts';
 import { nightMarkdown } from '../../../src/report/night-md.ts';
@@ -172,6 +173,25 @@ describe('the description of a check', () => {
     const faults = [{ kind: 'kill', params: { service: 'bgpd' } }];
     const step = { id: 'cut', describe: 'kill r2: SIGKILL to bgpd', faults };
     assert.equal(faultName(step as unknown as PlannedStep), 'cut: kill bgpd on r2');
+  });
+
+  it('gives the direction of a one-way fault', () => {
+    const names = ['→', '↔'].map((arrow) => {
+      const step = { id: 'cut', describe: `black-hole wire (a ${arrow} b): dropped`, faults: [] };
+      return faultName(step as unknown as PlannedStep);
+    });
+    assert.deepEqual(names, ['cut: black-hole wire (a → b)', 'cut: black-hole wire']);
+  });
+
+  it('shows a very short period as one time', () => {
+    assert.equal(spanMsText({ fromMs: 25_130, toMs: 25_130.123 }), '25.13 s');
+  });
+
+  it('explains a convergence that was observed for too short a time', () => {
+    assert.match(
+      whyNotConverged('fib', 'too-early', ''),
+      /^fib recovered, but the next event or the end of the run came before/u,
+    );
   });
 
   it('does not call an action a fault', () => {

@@ -222,7 +222,7 @@ describe('the chain of events under a check', () => {
       'path-down',
       'a reported BFD diagnostic path-down for b',
     ],
-    ['routes', 'via["a","::/0"]', 'b', 'c', 'a had the next hop c for ::/0'],
+    ['routes', 'via["a","::/0"]', 'b', 'c', 'a changed to the next hop c for ::/0'],
     ['arp', 'owner["h"]', 'a', 'b', 'h resolved 2001:db8::1 to b'],
     ['conntrack', 'survived', 0, 2, 'a session continued through the other firewall'],
     ['path', 'way', 'ab', 'ac > cb', 'packets took the path ac > cb'],
