@@ -23,14 +23,16 @@ describe('chaos init', () => {
   const init = (...argv) => command(['init', ...argv], directory.path());
   const contents = () => readdirSync(directory.path(), { recursive: true }).sort();
 
-  /** The plan with paths relative to `root`, and without positions in the scenario, whose copy has one more line. */
+  /** The plan with paths relative to `root`, and without the former check names and scenario positions, which differ in a copy. */
   async function planOf(file, root) {
     const { code, stdout, stderr } = await command(['plan', file, '--json'], root);
     assert.equal(code, 0, stderr);
     return JSON.parse(
       stdout.replaceAll(join(root, '/'), '').replaceAll('"scenarios/', '"'),
-      (_key, value) =>
-        value?.line !== undefined && value.file?.startsWith('labs/') === false ? undefined : value,
+      (key, value) => {
+        const isPosition = value?.line !== undefined && value.file?.startsWith('labs/') === false;
+        return isPosition || key === 'formerly' ? undefined : value;
+      },
     );
   }
 
@@ -42,7 +44,10 @@ describe('chaos init', () => {
       const validated = await command(['validate', `./${name}.yml`], copy);
       assert.equal(validated.code, 0, validated.stderr);
       const plan = await planOf(`${name}.yml`, copy);
-      assert.deepEqual(plan, await planOf(relative(packageRoot, file), packageRoot));
+      const original = await planOf(relative(packageRoot, file), packageRoot);
+      // A copy has no history, so it does not keep the former names of its checks.
+      for (const check of original.checks) delete check.formerly;
+      assert.deepEqual(plan, original);
       for (const { source } of plan.topology.nodes.flatMap(({ binds }) => binds)) {
         assert.match(source, /^labs\//);
         assert.deepEqual(readFileSync(join(copy, source)), readFileSync(join(packageRoot, source)));

@@ -24,7 +24,7 @@ describe('chaos why', () => {
   it('wants a check that failed', async () => {
     assert.match(
       await refusal([]),
-      /3 checks failed: name the check to explain\n.*"the tree never loops"/,
+      /2 failed checks and 1 expected failure: name the check to explain\n.*"the tree never loops"/,
     );
     assert.match(await refusal(['the tree nevr loops']), /did you mean "the tree never loops"\?/);
     assert.match(await refusal(['settled']), /"settled" passed in this run/);

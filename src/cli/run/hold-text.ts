@@ -13,7 +13,7 @@ export function holdText({
       ? [
           `${why}: press Enter to continue`,
           shell,
-          '   If you open a shell or run a command, the run can no longer pass.',
+          '   The run cannot pass if it is paused after the first step has started, or if you open a shell or run a command.',
         ]
       : [
           why,

@@ -50,6 +50,11 @@ function notRunLines(none: readonly CellOutcome[]): readonly string[] {
   });
 }
 
+/** Avoids nested parentheses: `kept from a batch (started …)` becomes `(kept from a batch, started …)`. */
+function noteText(note: string): string {
+  return note === '' ? '' : ` (${note.replace(/ \(([^()]*)\)$/u, ', $1')})`;
+}
+
 function runLines(
   label: string,
   { report: written, directory }: FinishedRun,
@@ -60,7 +65,7 @@ function runLines(
   const failed = report.checks.filter(({ outcome }) => outcome === 'fail');
   const more = failed.length - MOST_CHECKS;
   return [
-    `${outcomeWord(report)}  ${label}  ${headline(report)}${note === '' ? '' : ` (${note})`}`,
+    `${outcomeWord(report)}  ${label}  ${headline(report)}${noteText(note)}`,
     ...(isShort ? [] : failed.slice(0, MOST_CHECKS)).map(
       ({ name, observed }) => `      ✗  ${name}: ${observed}`,
     ),

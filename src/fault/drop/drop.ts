@@ -48,7 +48,8 @@ export const drop: WireFaultKind<DropParams> = {
     'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
   describe({ match, ratio: share }) {
     const part = share === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: share })} of `;
-    return `drop ${part}${describeFrameClass(match)}`;
+    const packets = describeFrameClass(match).replace(/^larger than/u, 'packets larger than');
+    return `drop ${part}${packets}`;
   },
   refuse,
   asks: ({ ratio: share }) => [{ quantity: 'loss', ratio: share }],

@@ -8,7 +8,7 @@ export function bgpChain(
   return [
     ...neighborChain(log, 'BGP session', 'established'),
     ...log.changes('reason', ({ keys: [node, peer], to }) =>
-      to === 'none' ? undefined : `${node} reported why its session with ${peer} went down: ${to}`,
+      to === 'none' ? undefined : `${node}'s session with ${peer} went down (reason: ${to})`,
     ),
     ...log.changes('via', ({ keys: [node], to }) =>
       to === 'none'

@@ -16,7 +16,7 @@ export function routesChain(log: ChainLog): readonly ChainEvent[] {
     ...log.changes(
       'via',
       ({ keys: [node, prefix], to }) =>
-        `${node} had ${NEXT_HOPS.get(to) ?? `the next hop ${to}`} for ${prefix}`,
+        `${node} now has ${NEXT_HOPS.get(to) ?? `the next hop ${to}`} for ${prefix}`,
     ),
     ...trouble('black-holes', 'routing black hole'),
     ...trouble('loops', 'routing loop'),

@@ -1,10 +1,17 @@
 import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
 import { failureText } from './failure.ts';
 
+/** Explanations for the values of `problem` that do not speak for themselves. */
+const DETAILS: ReadonlyMap<unknown, string> = new Map([
+  ['exit', 'the command had an unexpected exit code'],
+  ['answer', 'the response was not as expected'],
+  ['stalled', 'an earlier request of the session was still unanswered'],
+]);
+
 export function requestsChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes('problem', ({ to }) =>
     to === 'none'
       ? 'a request succeeded again'
-      : `a request ${failureText({ problem: String(to) })}`,
+      : `a request ${failureText({ problem: String(to), detail: DETAILS.get(to) })}`,
   );
 }

@@ -56,8 +56,11 @@ describe('the lock of packages that a lab adds', () => {
     const text = readFileSync(file, 'utf8');
     const wrong = [
       [text.replace(haproxy.sha256, 'a'), /^expected a SHA-256 digest/],
-      [text.replace(haproxy.version, String.raw`1\nPin: release *`), /^expected a SHA-256 digest/],
-      [text.replace('chaos.packages/1', 'chaos.packages/2'), /expected "chaos\.packages\/1"/],
+      [
+        text.replace(haproxy.version, String.raw`1\nPin: release *`),
+        /^expected a Debian package version/,
+      ],
+      [text.replace('chaos.packages/1', 'chaos.packages/2'), /^expected chaos\.packages\/1$/],
       [text.replace('"haproxy"', '<<<<<<< HEAD\n"haproxy"'), /./],
     ];
     for (const [changed, says] of wrong) {

@@ -44,6 +44,12 @@ describe('what several runs come to', () => {
     assert.match(openLines(unwritten, io), /^pass {2}x seed 1 .*\(reports not written\)/);
   });
 
+  it('does not nest parentheses in a note', () => {
+    const note = 'kept from an interrupted batch (started 2026)';
+    const failed = told([{ ...ran(1), note, kept: note }]);
+    assert.match(openLines(failed, io), / \(kept from an interrupted batch, started 2026\)\n/);
+  });
+
   it('names a scenario that could not be read, and a run that is kept', () => {
     const refused = [{ scenario: 'bad', file: 'bad.yml', code: 64, said: 'chaos: bad.yml:1:1: what' }];
     assert.equal(openLines({ outcomes: [], refused }, io), 'NOT RUN  bad.yml  bad.yml:1:1: what');

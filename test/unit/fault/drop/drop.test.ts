@@ -11,7 +11,7 @@ describe('drop', () => {
   it('drops all frames of a class unless a ratio is given', () => {
     const mtuHole = drop.schema.parse({ 'larger-than': '1400B' });
     assert.deepEqual(mtuHole, { match: { largerThanBytes: 1400 }, ratio: 1 });
-    assert.equal(drop.describe(mtuHole), 'drop larger than 1400B');
+    assert.equal(drop.describe(mtuHole), 'drop packets larger than 1400B');
     const some = drop.schema.parse({ protocol: 'vrrp', ratio: '30%' });
     assert.equal(drop.describe(some), 'drop 30% of vrrp');
   });

@@ -222,13 +222,21 @@ describe('the chain of events under a check', () => {
       'path-down',
       'a reported BFD diagnostic path-down for b',
     ],
-    ['routes', 'via["a","::/0"]', 'b', 'c', 'a changed to the next hop c for ::/0'],
+    ['routes', 'via["a","::/0"]', 'b', 'c', 'a now has the next hop c for ::/0'],
     ['arp', 'owner["h"]', 'a', 'b', 'h resolved 2001:db8::1 to b'],
     ['conntrack', 'survived', 0, 2, 'a session continued through the other firewall'],
     ['path', 'way', 'ab', 'ac > cb', 'packets took the path ac > cb'],
     ['dns', 'answer', '::1', '::2', 'a DNS lookup returned ::2'],
     ['matrix', 'cut', 'none', 'a > b', 'unreachable (sender > receiver): a > b'],
     ['http', 'problem', 'none', 'refused', 'a request failed: refused'],
+    [
+      'command',
+      'problem',
+      'none',
+      'exit',
+      'a request failed: the command had an unexpected exit code',
+    ],
+    ['bgp', 'reason["a","b"]', 'none', 'bfd', "a's session with b went down (reason: bfd)"],
     ['ledger', 'told["c"]', 'acked', 'failed', 'a request from c failed'],
   ];
   for (const [kind, path, from, to, text] of rules) {
