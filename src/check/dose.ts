@@ -147,7 +147,7 @@ function untested(faults: readonly FaultResult[]): readonly string[] {
     return [
       // frames of its class never came
       ...(repeated.every((fault) => fault.needsFrames && metNothing(fault))
-        ? [`no packet matched the filter of step '${step}' (${describe})`]
+        ? [`no packet matched the filter of step '${step}': ${describe}`]
         : []),
       ...inVain.map((reason) => `step '${step}' had no effect: ${reason}`),
     ];

@@ -4,6 +4,7 @@ import { signalsOf } from '../scenario/expression/evaluate.ts';
 import { leftoverNsOf, runEndText, type CheckContext } from './check-context.ts';
 import type { RunTimes } from './run-times.ts';
 import type { CheckResult } from './result.ts';
+import { notReadyText } from './windows.ts';
 import { textOfNs, listText } from './words.ts';
 import { conditionText } from './conditions-text.ts';
 
@@ -33,9 +34,7 @@ export function judgeSettled(
       outcome: 'inconclusive',
       observed: 'not known',
       notes: [
-        times.ready
-          ? `${runEndText(times)} before this check was evaluated`
-          : 'the lab never became ready',
+        times.ready ? `${runEndText(times)} before this check was evaluated` : notReadyText(times),
       ],
       window: null,
       violations: [],

@@ -1,5 +1,5 @@
 import type { HostEvent, OutOfMemory, RunEndReason } from '../record/events.ts';
-import type { LogState } from './log-state.ts';
+import { digestOf, type LogState } from './log-state.ts';
 import { listText } from './words.ts';
 
 /** How a run ended whose engine did not write how. */
@@ -30,7 +30,7 @@ export function outOfMemoryText({ guestMemoryMb, killed }: OutOfMemory): string 
 /** Of a log without `run-ended`. */
 export function whyTruncated(
   host: readonly HostEvent[],
-  { isGoingOn, damage }: Pick<LogState, 'isGoingOn' | 'damage'>,
+  { isGoingOn, damage, digest }: Pick<LogState, 'isGoingOn' | 'damage' | 'digest'>,
 ): EndWithoutWord {
   if (damage !== undefined) return { reason: 'truncated', message: damage };
   const failed = host.find((event) => event.type === 'log-failed');
@@ -56,7 +56,9 @@ export function whyTruncated(
   const { events } = host.findLast((event) => event.type === 'ended') ?? {};
   if (typeof events === 'string' || (events === undefined && ended.code === 0)) {
     const message =
-      'the log is truncated: the engine finished events.ndjson, but its end is missing';
+      digest === digestOf('')
+        ? 'events.ndjson is missing or empty'
+        : 'the log is truncated: the engine finished events.ndjson, but its end is missing';
     return { reason: 'truncated', message };
   }
   const how = ended.signal ?? `exit code ${String(ended.code)}`;

@@ -27,9 +27,16 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
   return { found: true, fromNs: from.atNs, toNs: to.atNs };
 }
 
+/** A log without an end does not show whether the lab became ready later. */
+export function notReadyText({ hasEnd }: RunTimes): string {
+  return hasEnd
+    ? 'the lab never became ready'
+    : 'the log ends before it shows that the lab was ready';
+}
+
 /** Where an edge lies, or why it does not exist in this run. */
 export function resolveEdge(edge: WindowEdge, times: RunTimes): ResolvedEdge {
-  if (!times.ready) return { found: false, why: 'the lab never became ready' };
+  if (!times.ready) return { found: false, why: notReadyText(times) };
   switch (edge.of) {
     case 'ready':
       return found(0, edge);

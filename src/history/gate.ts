@@ -254,9 +254,11 @@ function newScenarioProblems(
     runs.some((run) => run.scenario === scenario || (file !== undefined && run.file === file)),
   );
   if (refused !== undefined) {
+    const isSameVariant = runs.some(({ variant }) => variant.join() === refused.variant.join());
+    const which = isSameVariant ? 'this scenario' : 'with other parameters, this scenario';
     problems.push({
       what: 'baseline',
-      why: `this scenario could not run in the baseline: ${refused.reason}`,
+      why: `${which} could not run in the baseline: ${refused.reason}`,
     });
   }
   return problems;

@@ -35,6 +35,15 @@ export function sampleOf(result: RunResult, name: string, directory: string): Sa
   if (check.outcome === 'pass' && (outcome === 'pass' || (outcome === 'fail' && isKnown))) {
     return { outcome: 'holds', observed, directory };
   }
+  if (check.outcome === 'pass' && outcome === 'fail') {
+    const why =
+      dose.problems[0] ?? (result.unknown === '' ? 'the run ended early' : result.unknown);
+    return {
+      outcome: 'unknown',
+      observed: `the check passed, but the run does not count: ${why}`,
+      directory,
+    };
+  }
   return { outcome: 'unknown', observed: result.reason, directory };
 }
 

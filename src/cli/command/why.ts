@@ -104,7 +104,8 @@ export const command: Command = defineCommand({
 function explanationText({ sentences, repeat, trials }: Explanation, { pinned }: Failure): string {
   const evidence = ({ directory, observed }: Sample): readonly string[] => [
     `run ${basename(directory)}`,
-    observed,
+    // A crash comes with the daemon's last output, which is too long for a table.
+    observed.replace(/\. Last output: .*$/su, ''),
   ];
   const rows = table([
     [

@@ -194,6 +194,21 @@ describe('the description of a check', () => {
     );
   });
 
+  it('does not say that the lab never became ready if the log is missing', () => {
+    const { run } = makeRun({ checks: [always('ping.ok')] });
+    const ended = { wall: 1999, type: 'engine-ended', code: 0, signal: null };
+    const host = [...calmHost, ended].map((record) => `${JSON.stringify(record)}\n`).join('');
+    const { verdict, checks } = renderReports({ run, events: '', host }).report;
+    assert.deepEqual(
+      [verdict.outcome, verdict.reason, checks[0].notes],
+      [
+        'inconclusive',
+        'events.ndjson is missing or empty',
+        ['the log ends before it shows that the lab was ready'],
+      ],
+    );
+  });
+
   it('does not call an action a fault', () => {
     const step = { id: 'cut', describe: 'run ip', active: [], faults: [], act: { node: 'a' } };
     const plan = { steps: [step] } as unknown as Spec['plan'];

@@ -42,3 +42,22 @@ describe('isBeyondLuck', () => {
     assert.ok(isBeyondLuck(100, 100));
   });
 });
+
+describe('a trial run that failed another check and is incomplete', () => {
+  it('says why its passed check does not count', () => {
+    const result = {
+      outcome: 'fail',
+      reason: 'Failed: "no crashes"',
+      endReason: 'completed',
+      unknown: '',
+      checks: [{ name: 'web', outcome: 'pass', observed: '' }],
+      host: { outcome: 'valid' },
+      dose: { outcome: 'unknown', problems: ['no packet matched'] },
+    } as unknown as Parameters<typeof sampleOf>[0];
+    assert.deepEqual(sampleOf(result, 'web', 'd'), {
+      outcome: 'unknown',
+      observed: 'the check passed, but the run does not count: no packet matched',
+      directory: 'd',
+    });
+  });
+});
