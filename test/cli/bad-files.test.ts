@@ -97,7 +97,7 @@ const cases: readonly Case[] = [
   scenario('of: hole.start', 'of: hoel.start', 'hoel', /unknown step 'hoel'/, 'hole'),
   scenario('during: run', 'during: rnu', 'rnu', /unknown step 'rnu'/, 'run'),
   scenario('time: not', 'tiem: not', 'tiem', /unknown key 'tiem'/, 'time'),
-  scenario('within: 1s', 'within: 1', '1\n  - name', /a plain number/),
+  scenario('within: 1s', 'within: 1', '1\n  - name', /1 has no unit; write 1s or 1ms/),
   scenario('back: ping.ok', 'back: !ping.ok', '!ping.ok', /YAML reads '!ping\.ok' as a tag/),
   scenario('measure:', 'measure: {}\nmeasure:', 'measure:\n', /duplicate key 'measure'/),
   scenario('recovery:', '\trecovery:', '\trecovery', /the indentation contains a tab/),

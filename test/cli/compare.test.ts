@@ -124,7 +124,7 @@ describe('chaos compare, gate and metrics', () => {
       assert.equal((await inProject('run', 'x.yml')).code, 64);
       const { code, stdout } = await gate();
       assert.equal(code, 2);
-      assert.match(stdout, /flaky-wan: scenario\n +the scenario could not run: .*gone.clab.yml/);
+      assert.match(stdout, /scenario flaky-wan\n +the scenario could not run: .*gone.clab.yml/);
       assert.match((await inProject('compare', 'reports')).stdout, /results are missing/);
     });
 
