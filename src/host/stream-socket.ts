@@ -31,10 +31,12 @@ export function connected(socket: Socket): Promise<void> {
 }
 
 export interface EchoServer {
+  /** Discards all connections without a graceful close. The server keeps listening. */
+  resetConnections(): void;
   close(): void;
 }
 
-/** A server in a node that sends back what it gets. Without power it forgets its connections, as a machine does. */
+/** Starts a TCP echo server in a node. */
 export function serveEcho(node: SocketPlace, family: IpFamily, port: number): EchoServer {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
@@ -60,6 +62,9 @@ export function serveEcho(node: SocketPlace, family: IpFamily, port: number): Ec
     server.close(listen);
   });
   return {
+    resetConnections() {
+      for (const socket of sockets) socket.resetAndDestroy();
+    },
     close() {
       stopFollowing?.();
       forget();

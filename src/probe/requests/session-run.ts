@@ -14,6 +14,8 @@ export class Session {
   readonly #from: StartedNode;
   readonly #connect: () => Socket;
   #socket: Socket | null = null;
+  /** The connection that was open when the client's node last went down. */
+  #poweredOff: Socket | null = null;
   #isWaiting = false;
   #isClosed = false;
   #lost = 0;
@@ -22,6 +24,9 @@ export class Session {
     this.#context = context;
     this.#from = from;
     this.#connect = connect;
+    context.onLabEvent((event) => {
+      if (event.type === 'node-down' && event.node === from.name) this.#poweredOff = this.#socket;
+    });
   }
 
   /** The connection, which may be on its way. */
@@ -56,7 +61,8 @@ export class Session {
   /** An answer is waited for as long as the connection lives: TCP sends again what was lost. */
   inTurn(ask: Ask): Ask {
     return async (signal) => {
-      if (isOff(this.#from)) {
+      // The node may have been off only between two requests.
+      if (isOff(this.#from) || (this.#socket !== null && this.#socket === this.#poweredOff)) {
         this.#socket?.destroy();
         return 'closed';
       }

@@ -25,6 +25,12 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
           server: serveEcho(lab.node(params.to), path.target.family, port),
         }))
       : { port: params.port, server: undefined };
+  // The server's sockets belong to chaos, so they would outlive a power-off that keeps the network namespace.
+  if (server !== undefined && lab.node(params.to).onNetnsReplaced === undefined) {
+    context.onLabEvent((event) => {
+      if (event.type === 'node-down' && event.node === params.to) server.resetConnections();
+    });
+  }
   const exchange = server === undefined ? params : HELLO;
   // The server does not close a session after a response, so there is nothing to wait for.
   const waitMs = params.session ? 0 : (WAIT_RATIO * params.timeout) / 1e6;

@@ -40,3 +40,13 @@ describe('probes that ask a service, in the warp clock', function () {
     assert.equal(onlyReport(again).digest, onlyReport(run).digest);
   });
 });
+
+describe('a TCP session to the built-in echo server', () => {
+  it('is lost when the server or the client loses power, however briefly', async () => {
+    const run = await chaosRun(fileURLToPath(new URL('requests/power-loss.yml', import.meta.url)));
+    const report = onlyReport(run);
+    assert.equal(report.verdict.outcome, 'pass', run.output);
+    const lost = ['before', 'after-server', 'after-client'].map((name) => measure(report, name));
+    assert.deepEqual(lost, [0, 1, 2]);
+  });
+});
