@@ -105,10 +105,7 @@ describe('--driver containerlab', function () {
     // nothing has been started yet: containerlab would give up in the middle of it
     if (!existsSync('/proc/modules')) {
       assert.equal(host.code, 69);
-      assert.match(
-        host.output,
-        /containerlab needs \/proc\/modules, which this machine does not have/,
-      );
+      assert.match(host.output, /this machine has no \/proc\/modules \(containerlab needs it\)/);
     }
   });
 });

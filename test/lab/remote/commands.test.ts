@@ -270,7 +270,7 @@ describe('commands with --on', () => {
 
       const { code, out } = await rack.chaos(`attach ${id} --on labhost --junit junit.xml`);
       assert.equal(code, 1);
-      assert.match(out, /^FAIL {2}fails seed 1[^]*1 other run passed/);
+      assert.match(out, /^FAIL {2}fails seed 1[^]*1 of 2 runs passed/);
       assert.deepEqual(rack.list(`reports/${id}`), ['fails-1', 'two-nodes-1']);
       assert.match(rack.read('junit.xml'), /<failure/);
       assert.deepEqual(rack.leftBehind(), []);

@@ -13,3 +13,10 @@ it('an outage is seen that a run ends with, before any probe has given up', asyn
   assert.ok(Math.abs(measure(report, 'no-ping') - 0.8) <= 0.02, run.output);
   assert.ok(report.run.durationMs < 2900, String(report.run.durationMs));
 });
+
+it('does not end the recovery before a probe has reported an outage that the last step caused', async () => {
+  const run = await chaosRun('test/lab/run/scenarios/slow-detection.yml', '--kernel', 'embedded');
+  const report = onlyReport(run);
+  assert.equal(report.verdict.outcome, 'pass', run.output);
+  assert.ok(measure(report, 'outage') > 3, run.output);
+});

@@ -44,7 +44,7 @@ describe('a loop with an --out of its own', function () {
     assert.doesNotMatch(first.junit, /kept/);
     assert.match(
       first.stdout,
-      /^two-nodes: 2 runs, 2 passed\n\nmeasure .*\n\nAll 2 runs passed\.\n/s,
+      /^two-nodes: 2 runs, 2 passed\n\nmeasure .*\n\nBoth runs passed\.\n/s,
     );
     for (const [one] of first.junit.matchAll(/<testcase.*?<\/testcase>/gs)) {
       assert.match(one, /report: nightly\/two-nodes-[12]\/report\.html</);

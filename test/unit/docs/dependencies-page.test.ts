@@ -8,7 +8,8 @@ describe('docs/contributing/dependencies.md', () => {
   const { dependencies, devDependencies } = JSON.parse(
     readFileSync(new URL('package.json', root), 'utf8'),
   ) as Record<'dependencies' | 'devDependencies', Record<string, string>>;
-  const rows = [...page.matchAll(/^\| ([a-z][a-z0-9-]*) +\|/gm)].map(([, name]) => name ?? '');
+  const [shipped = ''] = page.split('\n## ');
+  const rows = [...shipped.matchAll(/^\| ([a-z][a-z0-9-]*) +\|/gm)].map(([, name]) => name ?? '');
 
   it('has one line for each package that ships, and no other', () => {
     assert.deepEqual(

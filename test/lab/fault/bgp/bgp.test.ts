@@ -144,7 +144,7 @@ describe('BGP faults with FRR and BIRD', function () {
       each.type === 'node-fault' ? each.problems : [],
     );
     assert.deepEqual(problems, [
-      'frr announces 10.1.2.1/32 already',
+      'frr already announces 10.1.2.1/32',
       'bird: BIRD does not export 10.2.9.0/24 to any neighbor',
       "frr cannot withdraw 0.0.0.0/0, because 'neighbor dynamic default-originate' always announces it. Remove that line with a config fault",
     ]);
