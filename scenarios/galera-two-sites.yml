@@ -57,7 +57,7 @@ expect:
     formerly: nothing that was acknowledged is lost
     always: orders.lost == 0
     during: run
-  - name: the site that reaches the arbitrator keeps working
+  - name: the site that reaches the arbitrator has quorum within 20 s
     formerly: the site with the arbitrator goes on
     eventually: 'db.role["db-b"] == follower'
     of: cut.start + 10s

@@ -85,7 +85,7 @@ expect:
     formerly: the other site loses those of a second, not more
     that: orders-b.lost-span <= 1s
     at: run.end
-  - name: the other site can write again after the cut
+  - name: the other site can write again during the cut
     formerly: the other site goes on
     eventually: orders-b.answered
     of: cut.start + 1s

@@ -73,7 +73,7 @@ expect:
     formerly: the orders of a few seconds may be lost, not more
     that: orders.lost-span <= $max-lag + 2s
     at: run.end
-  - name: the other site can write again after the cut
+  - name: the other site can write again during the cut
     formerly: the other site goes on
     eventually: 'orders.told["users-b"] == acked'
     of: cut.start + 1s

@@ -82,12 +82,12 @@ answer: >
   three are needed. False withdrawals under packet loss: {eager-withdrawals} with one check, {patient-withdrawals} with three
 
 expect:
-  - name: failover after one failed health check takes at most 4 s
+  - name: a hung server fails over within 4 s with one health check
     formerly: one failed check moves the users of a hung server
     back: eager.ok
     of: hang.start
     within: 4s
-  - name: failover after three failed health checks takes at most 8 s
+  - name: a hung server fails over within 8 s with three health checks
     formerly: three failed checks move them too
     back: patient.ok
     of: hang.start

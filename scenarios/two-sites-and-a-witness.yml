@@ -61,7 +61,7 @@ expect:
     formerly: nothing that was acknowledged is lost
     always: orders.lost == 0
     during: run
-  - name: the site that reaches the witness keeps working
+  - name: time without a leader during the cut is within budget
     formerly: the site with the witness goes on
     always: db.leader != none
     during: cut

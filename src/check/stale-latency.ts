@@ -3,7 +3,14 @@ import { NS_PER_S } from '../scenario/units.ts';
 import { cannotSay, type CheckContext, type Finding } from './check-context.ts';
 import { latencySignals } from './latency-measures.ts';
 import { ownerOf, type SignalHistories } from './signal-history.ts';
-import { stretchesOf, stretchesOfSignal, type Span } from './truth.ts';
+import {
+  expressionAt,
+  spansWhere,
+  stretchesOf,
+  stretchesOfSignal,
+  totalNs,
+  type Span,
+} from './truth.ts';
 import { listText } from './words.ts';
 
 /** Packets are sent one interval apart, give or take a little. */
@@ -28,8 +35,8 @@ export function withoutStaleLatency(
   if (stale.length === 0) return finding;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
   const others = new Map([...context.histories].filter(([path]) => !stale.includes(path)));
-  const stretches = stretchesOf(check.expression, others, { ...span, endNs: span.toNs });
-  if (stretches.some(({ value }) => value !== null)) return finding;
+  const intervalNs = Math.max(...stale.map((path) => intervalOf(ownerOf(path), context.histories)));
+  if (isDecidedBy(others, check, window, intervalNs)) return finding;
   const when = isMoment ? 'in the second before this time' : 'in this window';
   return cannotSay(
     `${listText(stale)} could not be measured: no packet or request sent ${when} succeeded`,
@@ -37,12 +44,28 @@ export function withoutStaleLatency(
   );
 }
 
+/** Whether the check passes on these signals alone. They may leave `slackNs` of the window undecided. */
+function isDecidedBy(
+  histories: SignalHistories,
+  { form, expression }: PlannedCheck,
+  window: Span,
+  slackNs: number,
+): boolean {
+  if (form === 'that') return expressionAt(expression, histories, window.toNs) === true;
+  const stretches = stretchesOf(expression, histories, { ...window, endNs: window.toNs });
+  if (form === 'eventually') return stretches.some(({ value }) => value === true);
+  const undecidedNs = totalNs(spansWhere(stretches, (value) => value === null));
+  return undecidedNs <= slackNs && undecidedNs < window.toNs - window.fromNs;
+}
+
+function intervalOf(probe: string, histories: SignalHistories): number {
+  return (histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0) * INTERVAL_SLACK;
+}
+
 function wasNeverAnswered(probe: string, span: Span, histories: SignalHistories): boolean {
-  const path = `${probe}.answered`;
-  const stretches = stretchesOfSignal(path, histories, span);
+  const stretches = stretchesOfSignal(`${probe}.answered`, histories, span);
   // Until the first packet of the span is sent, the signal describes the previous packet.
-  const firstSentNs =
-    span.fromNs + (histories.get(path)?.declared?.resolutionNs ?? 0) * INTERVAL_SLACK;
+  const firstSentNs = span.fromNs + intervalOf(probe, histories);
   return (
     stretches.some(({ value }) => value === false) &&
     stretches.every(

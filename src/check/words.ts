@@ -46,7 +46,7 @@ export function marginInDoubtText(marginNs: number, resolutionNs: number): strin
  * and names are case-sensitive.
  */
 const OWN_OPENING =
-  /^(?:the |it is |all \d+ checks |both checks |could not |did not |recovered after |at \d|during setup|step '|cleanup failed|out of memory|lab time |internal error)/u;
+  /^(?:the |it is |all \d+ checks |both checks |could not |did not |recovered after |at \d|during setup|step '|cleanup failed|out of memory|lab time |lab \S+ is already running|internal error)/u;
 
 /** Capitalizes a text only if it starts with one of chaos's own phrases, so that a name never changes. */
 export function capitalized(text: string): string {

@@ -49,7 +49,8 @@ export async function doctor({
     if (!verdict.ok || tryNode === undefined) return verdict;
     const { clock } = verdict;
     const { outcome, detail } = await tryNode({ kernel, clock, memoryMb: size.guestMemoryMb });
-    const name = kernel === 'host' ? 'a node on the host kernel' : 'a node in the embedded kernel';
+    const name =
+      kernel === 'host' ? "a node on the host's kernel" : 'a node in the embedded kernel';
     const check = { name, ok: outcome === 'passed', optional: true, detail };
     return { clock, ok: outcome !== 'failed', checks: [...verdict.checks, check] };
   };

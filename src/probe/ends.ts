@@ -97,7 +97,7 @@ export function shownFlow(id: string, { from, to }: ProbeEnds): readonly ShownSi
     {
       signal: `${id}.ok`,
       at: { type: 'flow', from, to },
-      as: { true: { say: 'reachable', look: 'good' }, false: { say: 'unreachable', look: 'bad' } },
+      as: { true: { say: 'working', look: 'good' }, false: { say: 'failing', look: 'bad' } },
     },
   ];
 }

@@ -10,7 +10,8 @@ const schema = z.object({ 'dry-run': z.boolean().default(false) });
 
 export const command: Command = defineCommand({
   name: 'cleanup',
-  about: 'undo the changes that killed runs made outside their sandboxes, and remove their files',
+  about:
+    'undo the changes that killed runs made outside their sandboxes, and remove their files (only files that chaos created)',
   positionals: [],
   options: { 'dry-run': { type: 'boolean', about: 'print the actions without performing them' } },
   examples: [],

@@ -123,7 +123,8 @@ export const runOptions: Readonly<Record<string, OptionSpec>> = {
   'retry-stalled': {
     type: 'string',
     value: 'N',
-    about: 'retry a run up to N times if the host was too slow (a failed run is never retried)',
+    about:
+      'retry a run up to N times if a host problem made it invalid (a failed run is never retried)',
   },
   jobs: { type: 'string', value: 'N', about: 'number of parallel runs (default: one per core)' },
   detach: {

@@ -13,7 +13,7 @@ import { roundTrips } from './round-trip.ts';
 const MEASURE_TEXTS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> =
   {
     time: (text) => `total time with ${stateText(text)}, during`,
-    count: (text) => `number of periods with ${stateText(text)}, during`,
+    count: (text) => `how often ${text} becomes true or changes, during`,
     longest: (text) => `longest period with ${stateText(text)}, during`,
     value: (text) => `value of ${text}, at`,
     p50: (text) => `median of ${text}, during`,
@@ -175,7 +175,7 @@ function checkText(check: PlannedCheck): string {
         ...(totalNs === undefined ? [] : [`${length(totalNs)} in total`]),
         ...(episodes === undefined ? [] : [plural(episodes, 'episode')]),
       ];
-      const but = budget.length === 0 ? '' : ` (may be false for ${budget.join(', ')})`;
+      const but = budget.length === 0 ? '' : ` (may be false for at most ${budget.join(', ')})`;
       return `always ${check.text}, during ${check.during.text}${but}`;
     }
     case 'never':

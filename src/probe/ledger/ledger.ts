@@ -314,7 +314,7 @@ function shownClients(id: string, params: LedgerParams): readonly ShownSignal[] 
         ...(to !== undefined && to !== from && other === undefined && { to }),
       },
       as: {
-        acked: { say: 'reachable', look: 'good' },
+        acked: { say: 'acknowledged', look: 'good' },
         failed: { say: 'request failed', look: 'bad' },
         unknown: { say: 'no response', look: 'bad' },
       },

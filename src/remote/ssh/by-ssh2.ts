@@ -66,7 +66,7 @@ async function configOf(hop: Hop): Promise<ConnectConfig> {
   if (keyword !== undefined) throw new Error(`${hop.name} uses ${keyword}`);
   const known = knownKeys(hop);
   if (known.length === 0 || known.some(({ type }) => type.startsWith('@'))) {
-    throw new Error(`known_hosts has no key for ${hop.name}, or an entry with an @ marker`);
+    throw new Error(`known_hosts has no key for ${hop.name}, or its entry has an @ marker`);
   }
   const identities = await identitiesFor(hop);
   if (identities.length === 0) throw new Error(`no usable private key for ${hop.name}`);

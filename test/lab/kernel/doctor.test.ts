@@ -34,8 +34,8 @@ describe('chaos doctor', () => {
     );
     assert.equal(status, 0);
     assert.equal(checks['a node in the embedded kernel'].ok, true);
-    assert.equal(checks['a node on the host kernel'].ok, false);
-    assert.match(checks['a node on the host kernel'].detail, /chroot/);
+    assert.equal(checks["a node on the host's kernel"].ok, false);
+    assert.match(checks["a node on the host's kernel"].detail, /chroot/);
     assert.equal(checks['tools for chaos images build'].ok, false);
     assert.match(checks['a kernel for labs'].detail, /the host kernel cannot run labs/);
   });
@@ -48,6 +48,6 @@ describe('chaos doctor', () => {
       [ ! -d /var/cache/chaos/trees ] || mount -t tmpfs none /var/cache/chaos/trees`);
     assert.equal(status, 69);
     assert.equal(checks['cache'].ok, false);
-    assert.match(checks['a node on the host kernel'].detail, /cannot be built: base, engine/);
+    assert.match(checks["a node on the host's kernel"].detail, /cannot be built: base, engine/);
   });
 });

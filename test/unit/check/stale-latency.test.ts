@@ -12,8 +12,9 @@ function evaluate(check: PlannedCheck, outageEndS = 3.01): CheckResult {
 signals: {
 'ping.answered': [[-1, true], [1.01, false], [outageEndS, true]],
 'ping.rtt': [[-1, 123], [1.41, 132], [2.41, null], [3.41, 122]],
+'spare': [[-1, false], [1.5, true], [1.6, false]],
 },
-types: { 'ping.answered': 'boolean', 'ping.rtt': 'duration' },
+types: { spare: 'boolean', 'ping.answered': 'boolean', 'ping.rtt': 'duration' },
 steps: { cut: [1, 3] },
 resolutionMs: 10,
 more: [{ t: S, type: 'probe', probe: 'ping', since: 0 } as RunEvent],
@@ -47,6 +48,17 @@ describe('a latency check', () => {
       assert.equal(evaluate(check, 1.3).outcome, 'pass');
     });
   }
+
+  it('is inconclusive if another signal decides only a part of the window', () => {
+    const partly = [
+      always('spare or ping.rtt < 1ms', {}, during('cut')),
+      that('not spare and ping.rtt < 1ms', edge('cut', 'start', 1.2)),
+    ];
+    assert.deepEqual(
+      partly.map((check) => evaluate(check).outcome),
+      ['inconclusive', 'inconclusive'],
+    );
+  });
 
   it('passes if another signal decides the condition', () => {
     const check = always('not ping.answered or ping.rtt < 1ms', {}, during('cut'));

@@ -28,7 +28,7 @@ impact    faults affect 1 of 6 links (2 of 12 directions)
 recovery  until this is true for 5s (timeout 1m30s): gw.masters == 1, users-a.ok
 settled   must be true at the end of the run: gw.masters == 1, users-a.ok
 measure   dual-master: total time with gw.masters > 1, during bursts, flapping, deaf
-expect    one master: always gw.masters <= 1, during bursts + 10s (may be false for 4s at a time)
+expect    one master: always gw.masters <= 1, during bursts + 10s (may be false for at most 4s at a time)
 time      at most 1m of lab time until ready, then at most 9m25s
 `,
     );
@@ -49,7 +49,7 @@ time      at most 1m of lab time until ready, then at most 9m25s
       'time: not users-a.ok': 'total time with users-a.ok = false',
       'longest: users-a.ok': 'longest period with users-a.ok = true',
       'count: not users-a.ok or gw.masters > 1':
-        'number of periods with not users-a.ok or gw.masters > 1',
+        'how often not users-a.ok or gw.masters > 1 becomes true or changes',
       'max: users-a.loss': 'maximum of users-a.loss',
     };
     for (const [written, described] of Object.entries(measures)) {
