@@ -52,7 +52,6 @@ const WARP = [
   'run/debug',
   'run/documented-examples',
   'run/export',
-  'run/flaky-wan-elsewhere',
   'run/flaps',
   'run/from-your-tests',
   'run/late-outage',
@@ -80,10 +79,13 @@ const WARP = [
   'service/redis',
 ];
 
+/** Slow variants of features that shorter tests also cover. `.ci/run` leaves them to `npm run test:soak`. */
+const EXTENDED = ['containerlab/flaky-wan', 'containerlab/public-labs', 'run/flaky-wan-elsewhere'];
+
 /** These take minutes. They start first, so that no worker is left alone with one of them at the end. */
 const LONG = [
   'machine/attached/attach',
-  'containerlab/containerlab-driver',
+  'containerlab/flaky-wan',
   'cli/interrupt',
   'machine/docker-places',
   'containerlab/node-faults',
@@ -94,13 +96,13 @@ const LONG = [
   'run/lost-writes',
 ];
 
-export const SUITES = ['fast', 'quick', 'warp', 'real-time', 'browser'];
+export const SUITES = ['fast', 'quick', 'warp', 'real-time', 'extended', 'browser'];
 
 /** Names for several suites. `default` is what `npm test` runs. */
 const GROUPS = {
   all: SUITES,
   default: ['fast', 'quick'],
-  lab: ['quick', 'warp', 'real-time'],
+  lab: ['quick', 'warp', 'real-time', 'extended'],
 };
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -117,6 +119,7 @@ export function suiteOf(file) {
     throw new SelectionError(`${file} is in no suite. Add its folder to scripts/test-suites.mjs.`);
   }
   if (QUICK.map(labFile).includes(file)) return 'quick';
+  if (EXTENDED.map(labFile).includes(file)) return 'extended';
   return WARP.map(labFile).includes(file) ? 'warp' : 'real-time';
 }
 
@@ -132,7 +135,9 @@ export function selectTests(
   except = [],
   all = globSync('test/**/*.test.ts', { cwd: root }),
 ) {
-  const stale = [...QUICK, ...WARP, ...LONG].map(labFile).filter((file) => !all.includes(file));
+  const stale = [...QUICK, ...WARP, ...EXTENDED, ...LONG]
+    .map(labFile)
+    .filter((file) => !all.includes(file));
   if (stale.length > 0) {
     throw new SelectionError(`scripts/test-suites.mjs lists missing files: ${stale.join(', ')}`);
   }

@@ -69,7 +69,7 @@ async function runAll() {
       forbidPending: true,
     }),
   ]);
-  const labs = await runLabs(filesOf('real-time'), filesOf('warp'));
+  const labs = await runLabs(filesOf('real-time', 'extended'), filesOf('warp'));
   const browser = await run(filesOf('browser'), Math.min(CPUS, 2));
   return [...first, ...labs, browser].reduce((sum, count) => sum + count);
 }

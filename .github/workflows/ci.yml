@@ -114,7 +114,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [warp, real-time, browser]
+        suite: [warp, real-time, extended, browser]
     steps:
       - uses: actions/checkout@v6
         with:

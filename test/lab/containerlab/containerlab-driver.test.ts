@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { scratch } from '../../scratch.ts';
 import { cgroups, ControlGroup } from '../cli/cgroup.ts';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+import { chaosRun } from '../run/chaos-run.ts';
 import { guestDockerHere } from './guest-docker-here.ts';
 
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded'];
@@ -28,34 +27,9 @@ function machineState(): unknown {
 /** Real containerlab, real dockerd, in the embedded kernel. */
 describe('--driver containerlab', function () {
   this.timeout(1_800_000);
-  const directory = scratch();
 
   before(function () {
     if (guestDockerHere() === undefined) this.skip();
-  });
-
-  it('gives the main scenario the verdict that netns gives it', async () => {
-    // shorter, as containers take real time, and with flaps that leave a busy machine two seconds to notice
-    const shorter = readFileSync(join(root, 'scenarios/flaky-wan.yml'), 'utf8')
-      .replace('at: 20s', 'at: 5s')
-      .replace('for: 4m', 'for: 30s')
-      .replace('for: 1m', 'for: 30s')
-      .replaceAll(' + 30s', ' + 10s')
-      .replace('flap: { on: 4s, off: 4s }', 'flap: { on: 6s, off: 4s }')
-      .replace('../labs', join(root, 'labs'));
-    const scenario = join(directory.path(), 'flaky-wan.yml');
-    writeFileSync(scenario, shorter);
-    const containers = onlyReport(await chaosRun(scenario, '--seed', '7', ...CONTAINERS));
-    const warp = ['--kernel', 'embedded', '--clock', 'warp'];
-    const namespaces = onlyReport(await chaosRun(scenario, '--seed', '7', ...warp));
-    assert.equal(containers.verdict.outcome, namespaces.verdict.outcome);
-    const outcomes = ({ checks }: typeof containers): Record<string, string> =>
-      Object.fromEntries(checks.map(({ name, outcome }) => [name, outcome]));
-    assert.deepEqual(outcomes(containers), outcomes(namespaces));
-    // three flaps of 6 s: the backup waits for 3 to 4 s each time, and gives way at once when the link is back
-    for (const report of [containers, namespaces]) {
-      assert.equal(measure(report, 'dual-master-episodes[flapping]'), 3);
-    }
   });
 
   it('leaves nothing when its runner is killed in a fault', async function () {

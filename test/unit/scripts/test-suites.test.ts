@@ -19,7 +19,8 @@ function testsOf(line) {
   if (script === undefined) return [];
   const [, scope] = /scripts\/test\.mjs (\S+)$/u.exec(scripts[script]) ?? [];
   const words = rest.split(' ').filter((word) => word !== '');
-  if (words[0] === '--except') return selectTests([scope], words.slice(1));
+  const names = words.filter((word) => word !== '--except');
+  if (words[0] === '--except') return selectTests([scope], names);
   return selectTests(words.length > 0 ? words : [scope]);
 }
 
@@ -67,9 +68,10 @@ describe('continuous integration', () => {
     assert.deepEqual(testsOf('npm run test:all').sort(), everyTest);
   });
 
-  it('runs every test exactly once in .ci/run', () => {
+  it('runs every test exactly once in .ci/run or at the start of the soak tests', () => {
     const lines = read('.ci/run').match(/^ *part npm .*$/gmu);
-    assert.deepEqual(lines.flatMap(testsOf).sort(), everyTest);
+    const [soak] = scripts['test:soak'].split(' && ');
+    assert.deepEqual([...lines, soak].flatMap(testsOf).sort(), everyTest);
   });
 
   it('runs every test in the GitHub workflow', () => {

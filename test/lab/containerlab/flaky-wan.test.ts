@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { scratch } from '../../scratch.ts';
+import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+import { guestDockerHere } from './guest-docker-here.ts';
+
+const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded'];
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+describe('flaky-wan in containers', function () {
+  this.timeout(1_800_000);
+  const directory = scratch();
+
+  before(function () {
+    if (guestDockerHere() === undefined) this.skip();
+  });
+
+  it('has the same result as in network namespaces', async () => {
+    // shorter, as containers take real time, and with flaps that leave a busy machine two seconds to notice
+    const shorter = readFileSync(join(root, 'scenarios/flaky-wan.yml'), 'utf8')
+      .replace('at: 20s', 'at: 5s')
+      .replace('for: 4m', 'for: 30s')
+      .replace('for: 1m', 'for: 30s')
+      .replaceAll(' + 30s', ' + 10s')
+      .replace('flap: { on: 4s, off: 4s }', 'flap: { on: 6s, off: 4s }')
+      .replace('../labs', join(root, 'labs'));
+    const scenario = join(directory.path(), 'flaky-wan.yml');
+    writeFileSync(scenario, shorter);
+    const containers = onlyReport(await chaosRun(scenario, '--seed', '7', ...CONTAINERS));
+    const warp = ['--kernel', 'embedded', '--clock', 'warp'];
+    const namespaces = onlyReport(await chaosRun(scenario, '--seed', '7', ...warp));
+    assert.equal(containers.verdict.outcome, namespaces.verdict.outcome);
+    const outcomes = ({ checks }: typeof containers): Record<string, string> =>
+      Object.fromEntries(checks.map(({ name, outcome }) => [name, outcome]));
+    assert.deepEqual(outcomes(containers), outcomes(namespaces));
+    // three flaps of 6 s: the backup waits for 3 to 4 s each time, and gives way at once when the link is back
+    for (const report of [containers, namespaces]) {
+      assert.equal(measure(report, 'dual-master-episodes[flapping]'), 3);
+    }
+  });
+});
