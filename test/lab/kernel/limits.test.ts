@@ -57,7 +57,7 @@ describe('limits of a user', function () {
     const argv = ['run', 'run.yml', '--kernel', 'embedded', '--quiet', '--out', 'run'];
     const { status, stdout } = under(':', ...argv);
     assert.equal(status, 2, String(stdout));
-    const says = /out of memory: the lab needs more than the embedded kernel's 2048 MB/;
+    const says = /[Oo]ut of memory: the lab needs more than the embedded kernel's 2048 MB/;
     assert.match(String(stdout), says);
     assert.match(readFileSync(join(directory.path(), 'run/report.json'), 'utf8'), says);
   });

@@ -21,5 +21,5 @@ it('flaky-wan gives the same digest on a Debian 13 without any daemon, from anot
   const node = `${engineNode(process.env)}/node`;
   const output = execFileSync('unshare', [...argv, node], { encoding: 'utf8' });
   assert.match(output, /^13\./m);
-  assert.equal(/^digest\s+(\w+)$/m.exec(output)?.[1], here.digest, output);
+  assert.equal(/^checksum\s+(\w+)$/m.exec(output)?.[1], here.digest, output);
 });
