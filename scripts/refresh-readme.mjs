@@ -21,7 +21,10 @@ async function takePicture(run, picture) {
     const moment = page.locator('.moment');
     await moment.waitFor();
     await page.waitForTimeout(500); // plots are drawn after the first layout
-    await moment.screenshot({ path: picture });
+    // Only the upper part, so that the README's commands stay on its first screen.
+    const { x, y, width } = await moment.boundingBox();
+    const clip = { x: x - 16, y: y + 24, width: width + 32, height: 506 };
+    await page.screenshot({ path: picture, fullPage: true, clip });
   } finally {
     await browser.close();
   }

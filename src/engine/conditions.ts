@@ -78,7 +78,7 @@ export async function waitUntilHeld(options: HoldOptions): Promise<number | null
               isConfirming = false;
               look();
             },
-            (error: Error) => finish(() => reject(error)),
+            (error: unknown) => finish(() => reject(error)),
           );
           confirm = undefined;
         }

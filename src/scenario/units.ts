@@ -61,12 +61,10 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
 
 /** A program and its arguments; a parameter that is a figure is written as people write it. */
 export function commandLine(): z.ZodType<readonly string[]> {
-  return commandWords
-    .min(1)
-    .refine(([program]) => program !== '', {
-      error: 'the program name must not be empty',
-      path: [0],
-    });
+  return commandWords.min(1).refine(([program]) => program !== '', {
+    error: 'the program name must not be empty',
+    path: [0],
+  });
 }
 
 /** A command line that may be empty: nothing is run. */

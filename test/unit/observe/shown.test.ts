@@ -60,9 +60,7 @@ describe('what signals say of parts of a lab', () => {
 
   it('whether users are served', () => {
     const ends = { from: 'client-a', to: '10.0.0.1' };
-    assert.deepEqual(picture('icmp', ends, { 'x.ok': 'false' }), [
-      'client-a 10.0.0.1: unreachable',
-    ]);
+    assert.deepEqual(picture('icmp', ends, { 'x.ok': 'false' }), ['client-a 10.0.0.1: failing']);
     const ledger = { store: 'postgres', from: ['client-a', 'client-b'], to: 'pg-a' };
     const told = { 'x.told["client-a"]': 'acked', 'x.told["client-b"]': 'unknown' };
     assert.deepEqual(picture('ledger', ledger, told), [
