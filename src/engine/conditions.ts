@@ -78,7 +78,8 @@ export async function waitUntilHeld(options: HoldOptions): Promise<number | null
               isConfirming = false;
               look();
             },
-            (error: unknown) => finish(() => reject(error)),
+            (error: unknown) =>
+              finish(() => reject(error instanceof Error ? error : new Error(String(error)))),
           );
           confirm = undefined;
         }
