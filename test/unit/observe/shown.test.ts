@@ -64,7 +64,7 @@ describe('what signals say of parts of a lab', () => {
     const ledger = { store: 'postgres', from: ['client-a', 'client-b'], to: 'pg-a' };
     const told = { 'x.told["client-a"]': 'acked', 'x.told["client-b"]': 'unknown' };
     assert.deepEqual(picture('ledger', ledger, told), [
-      'client-a pg-a: reachable',
+      'client-a pg-a: acknowledged',
       'client-b pg-a: no response',
     ]);
   });
