@@ -111,14 +111,19 @@ function checksWhere(
 
 /** A run is no evidence for itself. Only a scenario whose runs all pass may be its own baseline. */
 export function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
-  const tested = new Set(candidate.runs.map(identityOf));
+  const isTested = isRunOf(candidate);
   const runs = [...groupBy(baseline.runs, variantKey).values()].flatMap((own) => {
-    const shared = own.filter((run) => tested.has(identityOf(run)));
+    const shared = own.filter(isTested);
     const commands = new Set(shared.map(({ invokedAt }) => invokedAt));
     const others = own.filter(({ invokedAt }) => !commands.has(invokedAt));
     return others.length === 0 && shared.every(({ outcome }) => outcome === 'pass') ? own : others;
   });
   return { ...baseline, runs };
+}
+
+function isRunOf({ runs }: RunSet): (run: RunEntry) => boolean {
+  const identities = new Set(runs.map(identityOf));
+  return (run) => identities.has(identityOf(run));
 }
 
 function identityOf(run: RunEntry): string {
@@ -127,19 +132,18 @@ function identityOf(run: RunEntry): string {
 
 /** Several batches that are their own baseline would hide a regression from one of them to the next. */
 function comparedWithThemselves(baseline: RunSet, candidate: RunSet): readonly Finding[] {
-  const inBaseline = new Set(baseline.runs.map(identityOf));
+  const isInBaseline = isRunOf(baseline);
   const why =
     'the baseline contains only the tested runs. To compare the last batch with earlier ones, use DIR@last --baseline DIR@earlier';
   return [...groupBy(candidate.runs, variantKey).values()]
     .filter((runs) => runsByNight(runs).length > 1)
-    .filter((runs) => newestNight(runs).some((run) => inBaseline.has(identityOf(run))))
+    .filter((runs) => newestNight(runs).some(isInBaseline))
     .map((runs) => ({ scenario: scenarioText(runs[0]!), what: 'baseline', why }));
 }
 
 /** The number of baseline runs that are also tested runs. */
 export function sharedRunCount(baseline: RunSet, candidate: RunSet): number {
-  const tested = new Set(candidate.runs.map(identityOf));
-  return baseline.runs.filter((run) => tested.has(identityOf(run))).length;
+  return baseline.runs.filter(isRunOf(candidate)).length;
 }
 
 function placeOf({ scenario, what }: Finding): string {

@@ -46,7 +46,8 @@ function signOf(expression: Expression, sources: Sources): Sign {
   }
 }
 
-function directionOf(path: string, { observers, probes }: Sources): Direction {
+/** The direction that an observer, a probe or a guard declares for this signal. */
+export function directionOf(path: string, { observers, probes }: Sources): Direction {
   const id = path.slice(0, path.indexOf('.'));
   const [observer, probe] = [observers, probes].map((all) => all.find((one) => one.id === id));
   // A guard's signal is true once the guard has tripped.

@@ -1,8 +1,6 @@
-import { ownerOf } from '../../check/signal-history.ts';
-import { signalName, type Direction } from '../../observe/direction.ts';
-import { observerKind } from '../../observe/registry.ts';
+import type { Direction } from '../../observe/direction.ts';
+import { directionOf } from '../../plan/measure-direction.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { probeKind } from '../../probe/registry.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import type { PageLane } from './page-data.ts';
 
@@ -13,7 +11,7 @@ type Lane = Pick<PageLane, 'name' | 'type' | 'steps'>;
  * The list is empty if no value is known to be bad.
  */
 export function badValues(lane: Lane, plan: Plan): readonly SignalValue[] {
-  const direction = declaredDirection(lane.name, plan);
+  const direction = directionOf(lane.name, plan);
   if (lane.type === 'boolean') {
     const good = requiredValue(lane.name, plan) ?? declaredValue(direction);
     return good === undefined ? [] : [!good];
@@ -30,16 +28,6 @@ export function badValues(lane: Lane, plan: Plan): readonly SignalValue[] {
       ? !direction.good.includes(String(value))
       : direction.bad.includes(String(value)),
   );
-}
-
-function declaredDirection(path: string, { observers, probes }: Plan): Direction {
-  const id = ownerOf(path);
-  const observer = observers.find((one) => one.id === id);
-  const probe = probes.find((one) => one.id === id);
-  // A guard's signal is true once the guard has tripped.
-  if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
-  const kind = observer === undefined ? probeKind(probe?.kind ?? '') : observerKind(observer.kind);
-  return kind?.better[signalName(path)] ?? 'depends';
 }
 
 function declaredValue(direction: Direction): boolean | undefined {
