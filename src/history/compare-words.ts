@@ -40,7 +40,7 @@ export function runsText({ runs, outcomes }: ComparedRuns): string {
   return `${countText(runs.length, 'run')}: ${counts.join(', ')}`;
 }
 
-/** Its mean; of what is no number how often it was what: 'fw-a in 8 of 10, fw-b in 2 of 10' */
+/** The mean of numbers, or the count of each other value: 'fw-a in 8 of 10, fw-b in 2 of 10' */
 export function middleText(values: readonly Value[], unit: string): string {
   if (values.length === 0) return '-';
   const numbers = values.filter((value) => typeof value === 'number');

@@ -4,8 +4,8 @@ export const REPORT_FILES = { page: 'report.html', index: 'index.html' } as cons
 const TEXT = 'text/plain; charset=utf-8';
 
 /**
- * What of a directory of runs is for others to read, and as what. All else, in run directories too, is for its owner alone
- * (docs/reference/run-directory.md) and has no address. XML goes out as text: browsers let a style sheet in it draw what it likes.
+ * The files that are served, with their content types. All other files are private (docs/reference/run-directory.md).
+ * XML is served as plain text, because a style sheet inside it could make the browser display arbitrary content.
  */
 const SERVED: readonly (readonly [name: RegExp, type: string])[] = [
   [/^report\.html$/u, 'text/html; charset=utf-8'],

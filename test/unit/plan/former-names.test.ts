@@ -59,7 +59,7 @@ describe('formerly', () => {
     ]);
   });
 
-  it('does not change what the engine reads', () => {
+  it("does not change the engine's input file", () => {
     const [plain, renamed] = ['name: a', 'name: a, formerly: x'].map((entry) =>
       engineFileText({ plan: plan(withChecks(entry)) } as RunFile),
     );

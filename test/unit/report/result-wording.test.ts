@@ -264,7 +264,7 @@ describe('a failed check', () => {
     });
   }
 
-  it('says so when the signal never recovered', () => {
+  it('reports that the signal never recovered', () => {
     const signals = { 'ping.ok': [[-1, true], [20.5, false]] } as const; // prettier-ignore
     const report = reportOf({ signals, checks: [back('ping.ok', CUT, 2)] });
     assert.equal(
