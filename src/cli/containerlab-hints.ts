@@ -1,6 +1,6 @@
 import { commandText } from '../report/figures.ts';
 import { optionValues } from '../report/report-json.ts';
-import type { Command } from './command.ts';
+import type { CommandSyntax } from './arguments.ts';
 
 const TOPOLOGY_OPTIONS = ['-t', '--topo', '--topology'];
 
@@ -59,7 +59,7 @@ export function containerlabHint(verb: string, argv: readonly string[]): string 
 /** For containerlab's -t option on a chaos command. Undefined for any other option. */
 export function topologyOptionHint(
   flag: string,
-  { positionals, options }: Command,
+  { positionals, options }: CommandSyntax,
 ): string | undefined {
   if (!TOPOLOGY_OPTIONS.includes(flag)) return undefined;
   if (positionals.some(({ name }) => name === 'file')) return `give the file without ${flag}`;

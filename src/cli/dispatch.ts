@@ -8,7 +8,7 @@ import { commandText, groupText, overviewText } from './help.ts';
 import type { Io } from './io.ts';
 import { parseArgv, splitRest } from './parse-argv.ts';
 import { sayError } from './say-error.ts';
-import { readLabHostOptions } from './lab-host-options.ts';
+import { splitLabHostOptions } from './lab-host-options.ts';
 import { sendErrand } from './errand.ts';
 
 /** argv to exit code. Never throws: every error becomes words on stderr and a code. */
@@ -80,8 +80,7 @@ async function runCommand(
     io.out(commandText(path, command));
     return EXIT.pass;
   }
-  const args = parseArgv(command, argv);
-  const options = readLabHostOptions(command, argv);
+  const { args, labHost: options } = splitLabHostOptions(command, parseArgv(command, argv));
   await command.prepare?.(args, io);
   if (options === undefined) return command.run(args, io);
   const { LabHost } = await import('../remote/home/lab-host.ts');

@@ -1,10 +1,5 @@
-import {
-  flagsOf,
-  type Command,
-  type CommandGroup,
-  type OptionSpec,
-  type PositionalSpec,
-} from './command.ts';
+import { flagsOf, type OptionSpec, type PositionalSpec } from './arguments.ts';
+import type { Command, CommandGroup } from './command.ts';
 import { commands } from './commands.ts';
 
 /** `chaos --help`: from the table alone, without loading a command or yargs. */

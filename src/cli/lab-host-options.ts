@@ -2,48 +2,89 @@ import { z } from 'zod';
 import { ChaosError } from '../errors.ts';
 import type { LabHostOptions } from '../remote/home/lab-host.ts';
 import { duration, NS_PER_S } from '../scenario/units.ts';
-import type { Command } from './command.ts';
-import { parseArgv } from './parse-argv.ts';
+import type { OptionSpecs, OptionValues } from './arguments.ts';
 
-const HEARTBEAT_NS = 30 * NS_PER_S;
+export interface LabHostSupport {
+  /**
+   * Set if the command accepts `--on`.
+   * - 'whole': the whole command runs on the lab host.
+   * - 'parts': the command runs locally and receives the connection.
+   * - 'runs': like 'parts', and the command starts runs on the lab host.
+   */
+  readonly onLabHost?: 'whole' | 'parts' | 'runs';
+  readonly requiresLabHost?: true;
+}
 
-const schema = z.object({
-  // ssh would take it for an option, or give it to the shell of a ProxyCommand
-  on: z
-    .string()
-    .regex(/^(?!-|.*@-)[\p{L}\d_.@:%+/\\[\]-]+$/u, 'expected [USER@]HOST[:PORT]')
-    .optional(),
-  install: z.boolean().optional(),
-  detach: z.boolean().optional(),
-  'ssh-config': z.string().optional(),
-  heartbeat: duration({ min: 2 * NS_PER_S, max: 3600 * NS_PER_S }).optional(),
-  'remote-reports': z.string().optional(),
-});
+const DEFAULT_HEARTBEAT_NS = 30 * NS_PER_S;
 
-/** `--on` and what goes with it; undefined: the command is for this machine. */
-export function readLabHostOptions(
-  command: Command,
-  argv: readonly string[],
-): LabHostOptions | undefined {
-  if (command.onLabHost === undefined) return undefined;
-  const { on: name, ...given } = parseArgv<z.infer<typeof schema>>({ ...command, schema }, argv);
+const CONNECTION_OPTIONS = {
+  on: {
+    type: 'string',
+    value: 'HOST',
+    about: 'use a lab host over SSH: [USER@]HOST[:PORT], or an SSH alias',
+    // ssh would treat other text as an option, or pass it to the shell of a ProxyCommand.
+    schema: z.string().regex(/^(?!-|.*@-)[\p{L}\d_.@:%+/\\[\]-]+$/u, 'expected [USER@]HOST[:PORT]'),
+  },
+  install: {
+    type: 'boolean',
+    about: 'with --on: install this chaos version, its kernel and images if they are missing',
+  },
+  'ssh-config': {
+    type: 'string',
+    value: 'FILE',
+    about: 'with --on: read this file instead of ~/.ssh/config',
+  },
+  heartbeat: {
+    type: 'string',
+    value: 'DURATION',
+    about: 'with --on: treat the connection as lost after this much silence (default: 30s)',
+    schema: duration({ min: 2 * NS_PER_S, max: 3600 * NS_PER_S }),
+  },
+} as const satisfies OptionSpecs;
+
+const ALL_OPTIONS = {
+  ...CONNECTION_OPTIONS,
+  'remote-reports': {
+    type: 'string',
+    value: 'DIR',
+    about: 'with --on: directory for runs on the lab host, or "none" (default: ~/reports)',
+  },
+} as const satisfies OptionSpecs;
+
+/** Returns the declarations of `--on` and the related options that a command accepts. */
+export function labHostOptionSpecs({ onLabHost }: LabHostSupport): OptionSpecs {
+  if (onLabHost === undefined) return {};
+  return onLabHost === 'runs' ? ALL_OPTIONS : CONNECTION_OPTIONS;
+}
+
+type ParsedArguments = Partial<OptionValues<typeof ALL_OPTIONS>> & { readonly detach?: boolean };
+
+/** Separates the lab host options from the command's own arguments. `labHost` is undefined without `--on`. */
+export function splitLabHostOptions(
+  command: LabHostSupport,
+  parsed: ParsedArguments,
+): { readonly args: object; readonly labHost: LabHostOptions | undefined } {
+  const {
+    on: name,
+    install = false,
+    heartbeat = DEFAULT_HEARTBEAT_NS,
+    'ssh-config': configFile,
+    'remote-reports': reports = 'reports',
+    ...args
+  } = parsed;
   if (name === undefined) {
-    const [option] = Object.keys(given);
-    if (option === undefined) return undefined;
+    if (command.requiresLabHost) throw new ChaosError('usage', '--on: a lab host is required');
+    const option = (
+      ['install', 'detach', 'ssh-config', 'heartbeat', 'remote-reports'] as const
+    ).find((key) => parsed[key] !== undefined && parsed[key] !== false);
+    if (option === undefined) return { args, labHost: undefined };
     throw new ChaosError('usage', `--${option} requires a lab host`, {
       hint: 'add --on USER@HOST',
     });
   }
-  const {
-    install = false,
-    heartbeat = HEARTBEAT_NS,
-    'remote-reports': reports = 'reports',
-  } = given;
+  const timeoutMs = heartbeat / 1e6;
   return {
-    name,
-    install,
-    configFile: given['ssh-config'],
-    timeoutMs: heartbeat / 1e6,
-    reports: reports === 'none' ? null : reports,
+    args,
+    labHost: { name, install, configFile, timeoutMs, reports: reports === 'none' ? null : reports },
   };
 }

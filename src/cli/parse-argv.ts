@@ -1,28 +1,42 @@
 import yargs from 'yargs';
-import type { z } from 'zod';
 import { ChaosError } from '../errors.ts';
 import { nearName } from '../scenario/near-name.ts';
-import { flagOf, type Command, type OptionSpec } from './command.ts';
+import {
+  flagOf,
+  type CommandSyntax,
+  type OptionSpec,
+  type OptionSpecs,
+  type OptionValues,
+} from './arguments.ts';
 import { topologyOptionHint } from './containerlab-hints.ts';
 import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
-/**
- * The arguments of one command, checked twice: yargs knows the options, the command's schema their values. (yargs
- * alone lets `--seed` without a value, `--seed abc` and a doubled `--seed` through.)
- */
-export function parseArgv<A>(command: Command<A>, argv: readonly string[]): A {
+/** Parses and validates the arguments of a command. yargs alone would accept `--seed` without a value, or twice. */
+export function parseArgv(
+  command: CommandSyntax,
+  argv: readonly string[],
+): Record<string, unknown> {
   const { own, rest } = splitRest(command, argv);
   const given = readOptions(command, own);
-  const positionals = readPositionals(command, given._.map(String));
-  const values: Record<string, unknown> = { ...positionals };
-  for (const [name, spec] of Object.entries(command.options)) {
-    const value = given[name];
-    if (value !== undefined) values[name] = checkValue(name, spec, value);
+  return {
+    ...readPositionals(command, given._.map(String)),
+    ...readOptionValues(command.options, given),
+    ...(command.rest !== undefined && { rest }),
+  };
+}
+
+/** Validates the options in `given`, and fills in the defaults of the others. */
+export function readOptionValues<O extends OptionSpecs>(
+  specs: O,
+  given: Readonly<Record<string, unknown>>,
+): OptionValues<O> {
+  const values: Record<string, unknown> = {};
+  for (const [name, spec] of Object.entries(specs)) {
+    const defaultValue = { boolean: false, list: [], string: spec.default }[spec.type];
+    const value = given[name] === undefined ? defaultValue : checkValue(name, spec, given[name]);
+    if (value !== undefined) values[name] = value;
   }
-  if (command.rest !== undefined) values['rest'] = rest;
-  const parsed = command.schema.safeParse(values, PLAIN_MESSAGES);
-  if (!parsed.success) throw refuse(parsed.error);
-  return parsed.data;
+  return values as OptionValues<O>;
 }
 
 /**
@@ -30,7 +44,7 @@ export function parseArgv<A>(command: Command<A>, argv: readonly string[]): A {
  * as with `docker exec`.
  */
 export function splitRest(
-  command: Command,
+  command: CommandSyntax,
   argv: readonly string[],
 ): { readonly own: readonly string[]; readonly rest: readonly string[] } {
   if (command.rest === undefined) return { own: argv, rest: [] };
@@ -51,7 +65,7 @@ export function splitRest(
 
 type Given = { readonly _: readonly (string | number)[] } & Readonly<Record<string, unknown>>;
 
-function readOptions(command: Command, argv: readonly string[]): Given {
+function readOptions(command: CommandSyntax, argv: readonly string[]): Given {
   const names = Object.keys(command.options);
   const kinds = (type: OptionSpec['type']): string[] =>
     names.filter((name) => command.options[name]?.type === type);
@@ -110,17 +124,23 @@ function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
   const values = (Array.isArray(value) ? value : [value]) as readonly unknown[];
   if (spec.type === 'boolean') return value;
   if (values.length === 0) throw new ChaosError('usage', `${flag} needs a value`);
-  for (const one of values) {
-    if (typeof one !== 'string' || one === '')
+  const parsed = values.map((text) => {
+    if (typeof text !== 'string' || text === '')
       throw new ChaosError('usage', `${flag} needs a value`);
-    if (spec.choices !== undefined && !spec.choices.includes(one)) {
-      throw notAChoice(flag, one, spec.choices);
-    }
-  }
-  return value;
+    if (spec.choices !== undefined && !spec.choices.includes(text))
+      throw notAChoice(flag, text, spec.choices);
+    if (spec.schema === undefined) return text;
+    const result = spec.schema.safeParse(text, PLAIN_MESSAGES);
+    if (result.success) return result.data;
+    throw new ChaosError('usage', `${flag}: ${result.error.issues[0]?.message ?? 'invalid value'}`);
+  });
+  return spec.type === 'list' ? parsed : parsed[0];
 }
 
-function readPositionals(command: Command, words: readonly string[]): Record<string, unknown> {
+function readPositionals(
+  command: CommandSyntax,
+  words: readonly string[],
+): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   let at = 0;
   for (const spec of command.positionals) {
@@ -137,6 +157,7 @@ function readPositionals(command: Command, words: readonly string[]): Record<str
     }
     if (spec.many === true) values[spec.name] = own;
     else if (own.length > 0) values[spec.name] = own[0];
+    else if (spec.default !== undefined) values[spec.name] = spec.default;
   }
   if (at < words.length) throw new ChaosError('usage', `unexpected argument: ${words[at] ?? ''}`);
   return values;
@@ -151,10 +172,4 @@ function notAChoice(what: string, given: string, choices: readonly string[]): Ch
       hint: near === undefined ? undefined : `did you mean ${near}?`,
     },
   );
-}
-
-function refuse(error: z.ZodError): ChaosError {
-  const [first] = error.issues;
-  const name = String(first?.path[0] ?? '');
-  return new ChaosError('usage', `${flagOf(name)}: ${first?.message ?? 'invalid value'}`);
 }

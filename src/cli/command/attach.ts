@@ -1,6 +1,5 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { countText } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
 import { ifThere } from '../../host/absent.ts';
@@ -9,21 +8,29 @@ import type { Connection } from '../../remote/home/connection.ts';
 import { DetachedJob } from '../../remote/home/detached-job.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
 import type { Cell } from '../../runner/read/cells.ts';
-import { defineCommand, type Command } from '../command.ts';
+import type { OptionValues } from '../arguments.ts';
+import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
+import { readOptionValues } from '../parse-argv.ts';
 import { RESULT_OPTIONS, type CellNote } from '../run/detach.ts';
 import type { Refused } from '../run/not-run.ts';
 import { forgetJunit, runAsked } from '../run/run-asked.ts';
-import { runOptions, settingsSchema, type RunSettings } from '../run/run-settings.ts';
+import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/summary-of-all.ts';
 import { prepareJunit } from '../run/tell-outcomes.ts';
 
-const schema = z.intersection(
-  settingsSchema,
-  z.object({ id: z.string().optional(), on: z.string({ error: 'a lab host is required' }) }),
-);
+const OPTION_NAMES = [...RESULT_OPTIONS, 'quiet'] as const;
+const options = Object.fromEntries(OPTION_NAMES.map((name) => [name, runOptions[name]])) as Pick<
+  typeof runOptions,
+  (typeof OPTION_NAMES)[number]
+>;
 
-export const command: Command = defineCommand({
+/** Completes the arguments with the defaults of `chaos run`. */
+function toRunSettings(args: OptionValues<typeof options>): RunSettings {
+  return { file: [], ...readOptionValues(runOptions, {}), ...args };
+}
+
+export const command = defineCommand({
   name: 'attach',
   about: 'reconnect to detached runs on a lab host and download their results',
   positionals: [
@@ -33,21 +40,19 @@ export const command: Command = defineCommand({
       required: false,
     },
   ],
-  options: Object.fromEntries(
-    [...RESULT_OPTIONS, 'quiet'].map((name) => [name, runOptions[name]!]),
-  ),
+  options,
   examples: [
     [
       'chaos attach --on user@labhost',
       'get the progress, reports and exit code of the detached runs',
     ],
   ],
-  schema,
   onLabHost: 'parts',
+  requiresLabHost: true,
   prepare(settings, io) {
     if (settings.junit !== undefined) prepareJunit(settings.junit);
     if (settings.out !== undefined) forgetJunit(settings.out);
-    prepareSummary(settings, io);
+    prepareSummary(toRunSettings(settings), io);
   },
   // only the lab host knows which of the runs there would have been replaced
   onUnreachable({ out }) {
@@ -55,7 +60,7 @@ export const command: Command = defineCommand({
     for (const name of ifThere([], () => readdirSync(out))) forgetJunit(join(out, name));
   },
   run: async (args, io, host) =>
-    attach(await DetachedJob.find(host!, args.id), host!.connection, args, io),
+    attach(await DetachedJob.find(host!, args.id), host!.connection, toRunSettings(args), io),
 });
 
 async function attach(

@@ -1,21 +1,13 @@
-import { z } from 'zod';
 import { jsonText } from '../../errors.ts';
 import { terminalHead } from '../../report/terminal.ts';
 import { combineExitCodes } from '../exit-code.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { judge } from '../../runner/judge.ts';
 import { exitCodeOfOutcome } from '../exit-code.ts';
 import { join } from 'node:path';
 import { sayReport } from '../run/say-report.ts';
 
-const schema = z.object({
-  run: z.array(z.string()),
-  json: z.boolean().default(false),
-  verbose: z.boolean().default(false),
-  'allow-inconclusive': z.boolean().default(false),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'check',
   about: 'evaluate a stored run again and print the result, without writing any files',
   positionals: [{ name: 'run', about: 'a run directory', required: true, many: true, file: true }],
@@ -25,7 +17,6 @@ export const command: Command = defineCommand({
     'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
   },
   examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'print the result of this run']],
-  schema,
   run(args, io) {
     const codes = args.run.map((directory, i) => {
       const { report, result } = judge(directory);

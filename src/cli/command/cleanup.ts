@@ -1,21 +1,17 @@
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { isLocked } from '../../host/file-lock.ts';
 import { lockOf, scratchDirectories, sweepScratch } from '../../remote/scratch.ts';
 import { heldLabs, removeStale } from '../../runner/held-lab/lab-directory.ts';
 import { deadRuns, undoDeadRun, whatIsLeft } from '../lab/undo-dead-runs.ts';
 
-const schema = z.object({ 'dry-run': z.boolean().default(false) });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'cleanup',
   about:
     'undo the changes that killed runs made outside their sandboxes, and remove their files (only files that chaos created)',
   positionals: [],
   options: { 'dry-run': { type: 'boolean', about: 'print the actions without performing them' } },
   examples: [],
-  schema,
   onLabHost: 'whole',
   async run({ 'dry-run': dryRun }, io) {
     const failures: string[] = [];

@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { z } from 'zod';
 import { ChaosError, jsonText } from '../../errors.ts';
 import { compareRuns } from '../../history/compare.ts';
 import type { ComparedScenario, Comparison } from '../../history/comparison.ts';
@@ -14,19 +13,10 @@ import {
 } from '../../history/comparison-page/comparison-html.ts';
 import { makeDirectory } from '../../host/make-directory.ts';
 import { pageAssets } from '../../runner/judge.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { placeOf, runSetOf, toleranceOf } from '../runs-to-compare.ts';
 
-const schema = z.object({
-  before: z.string(),
-  after: z.string().optional(),
-  tolerance: z.string().default('10%'),
-  json: z.boolean().default(false),
-  html: z.string().optional(),
-  verbose: z.boolean().default(false),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'compare',
   about: 'compare two sets of runs and report significant changes',
   positionals: [
@@ -49,6 +39,7 @@ export const command: Command = defineCommand({
       type: 'string',
       value: '10%',
       about: 'treat smaller changes in a measure as unchanged (default: 10%)',
+      default: '10%',
     },
     json: { type: 'boolean', about: 'print the full comparison as JSON' },
     html: { type: 'string', value: 'FILE', about: 'also write a side-by-side HTML page' },
@@ -67,7 +58,6 @@ export const command: Command = defineCommand({
       'compare the runs of one day with the last batch',
     ],
   ],
-  schema,
   run(args, io) {
     const tolerance = toleranceOf(args.tolerance);
     const [before, after] =

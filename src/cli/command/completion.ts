@@ -1,8 +1,5 @@
-import { z } from 'zod';
 import { defineCommand, type Command, type CommandEntry } from '../command.ts';
 import { completionScript, SHELLS } from '../completion/script.ts';
-
-const schema = z.object({ shell: z.enum(SHELLS) });
 
 /** Completes the commands of the table, which it gets handed: the table loads this file. */
 export const completionCommand = (commands: () => readonly CommandEntry[]): Command =>
@@ -18,7 +15,6 @@ export const completionCommand = (commands: () => readonly CommandEntry[]): Comm
         'enable completion permanently in fish',
       ],
     ],
-    schema,
     async run({ shell }, io) {
       io.out(await completionScript(shell, commands()));
       return 0;

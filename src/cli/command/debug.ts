@@ -1,22 +1,14 @@
-import { z } from 'zod';
 import { commandText } from '../../report/figures.ts';
 import { printable } from '../../report/paint.ts';
 import { checkNode, defaultNode } from '../../runner/debug/choose-node.ts';
 import { readDebugTarget, withHeldReplay } from '../../runner/debug/debug-run.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { heldLines, momentText } from '../debug-lines.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 import { findRun } from '../open/find-report.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
 
-const schema = z.object({
-  run: z.string().optional(),
-  node: z.string().optional(),
-  at: z.string().optional(),
-  rest: z.array(z.string()),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'debug',
   about: 'replay a run up to a given time, and open a shell in a node with the faults still active',
   positionals: [
@@ -47,7 +39,6 @@ export const command: Command = defineCommand({
       'run one command and return its exit code',
     ],
   ],
-  schema,
   async run({ run, node: askedNode, at, rest }, io) {
     const directory = findRun(run);
     if (at === undefined && rest.includes('--at')) {

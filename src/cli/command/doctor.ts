@@ -1,22 +1,14 @@
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { planOf, type LabInputs } from '../../runner/read/read-plan.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { sendErrand } from '../errand.ts';
 import { examine } from '../examine.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
 import { findScenarios } from '../run/find-scenarios.ts';
 
-const schema = z.object({
-  file: z.array(z.string()).default([]),
-  driver: z.enum(['netns', 'containerlab']).default('netns'),
-  fix: z.boolean().default(false),
-  json: z.boolean().default(false),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'doctor',
   about: 'check that this machine can run labs, and show how to install missing requirements',
   positionals: [
@@ -33,6 +25,7 @@ export const command: Command = defineCommand({
       type: 'string',
       value: 'NAME',
       about: 'the lab driver to check; containerlab has more requirements',
+      default: 'netns',
       choices: ['netns', 'containerlab'],
     },
     fix: { type: 'boolean', about: 'print and run the commands that install missing requirements' },
@@ -41,7 +34,6 @@ export const command: Command = defineCommand({
   examples: [
     ['chaos doctor --fix scenarios/flaky-wan.yml', 'install the requirements of this scenario'],
   ],
-  schema,
   onLabHost: 'parts',
   async run({ file, driver, fix, json }, io, host) {
     const plans = file.length === 0 ? undefined : await plansOf(file, { driver, host }, io);

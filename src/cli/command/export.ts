@@ -1,15 +1,12 @@
 import { basename, resolve } from 'node:path';
-import { z } from 'zod';
 import { exportRun } from '../../archive/export-run.ts';
 import { megabytes } from '../../archive/format.ts';
 import { commandText } from '../../report/figures.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
 
-const schema = z.object({ run: z.string(), out: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'export',
   about: 'write a run and its kernel, engine and images to one archive, to replay it anywhere',
   positionals: [{ name: 'run', about: 'a run directory', required: true, file: true }],
@@ -26,7 +23,6 @@ export const command: Command = defineCommand({
       'to replay it on any machine: chaos replay bug.tar.gz --trust',
     ],
   ],
-  schema,
   async run({ run, out }, io) {
     const file = out ?? `${basename(resolve(run))}.chaos.tar.gz`;
     using signals = new ProcessSignals();

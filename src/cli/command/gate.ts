@@ -1,20 +1,11 @@
-import { z } from 'zod';
 import { ChaosError, jsonText } from '../../errors.ts';
 import { gateOf, type Gate } from '../../history/gate.ts';
 import { comparedText, gateText } from '../../history/gate-text.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { runSetOf, toleranceOf } from '../runs-to-compare.ts';
 
-const schema = z.object({
-  runs: z.string(),
-  baseline: z.string().optional(),
-  tolerance: z.string().default('10%'),
-  'allow-inconclusive': z.boolean().default(false),
-  json: z.boolean().default(false),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'gate',
   about: 'check runs for regressions in CI (exit code 0: none, 1: regression, 2: inconclusive)',
   positionals: [
@@ -26,6 +17,7 @@ export const command: Command = defineCommand({
       type: 'string',
       value: '10%',
       about: 'accept smaller regressions in a measure (default: 10%)',
+      default: '10%',
     },
     'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
     json: { type: 'boolean', about: 'print the findings as JSON' },
@@ -40,7 +32,6 @@ export const command: Command = defineCommand({
       'compare the last batch with a fixed baseline',
     ],
   ],
-  schema,
   run(args, io) {
     if (args.baseline === undefined) {
       throw new ChaosError('usage', 'gate needs --baseline RUNS', {

@@ -1,17 +1,11 @@
-import { z } from 'zod';
 import { RECIPES } from '../../image/recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../../service/release.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { withImages } from '../with-images.ts';
 
 const NAMES = Object.keys(RECIPES);
 
-const schema = z.object({
-  names: z.array(z.enum(NAMES)).optional(),
-  release: z.enum(RELEASES).optional(),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'build',
   about: 'build the built-in images from Debian packages, unless they already exist',
   positionals: [
@@ -38,7 +32,6 @@ export const command: Command = defineCommand({
       'build FRRouting 10, and keep FRRouting 8 from bookworm',
     ],
   ],
-  schema,
   onLabHost: 'whole',
   async run({ names = [], release = DEFAULT_RELEASE }, io) {
     const { ensureTrees } = await import('../../image/ensure.ts');

@@ -1,10 +1,7 @@
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { withImages } from '../with-images.ts';
 
-const schema = z.object({ file: z.string(), names: z.array(z.string()).optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'export',
   about: 'write images to one archive, for an offline machine or a CI cache',
   positionals: [
@@ -23,7 +20,6 @@ export const command: Command = defineCommand({
       'export two images; shared layers are stored once',
     ],
   ],
-  schema,
   async run({ file, names = [] }, io) {
     const { exportImages } = await import('../../image/manage.ts');
     await withImages(io, (options) => exportImages(file, names, options));

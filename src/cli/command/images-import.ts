@@ -1,10 +1,7 @@
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { withImages } from '../with-images.ts';
 
-const schema = z.object({ file: z.string(), as: z.string().min(1).optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'import',
   about:
     'import images from a `chaos images export` or `docker save` archive, or from an OCI layout',
@@ -30,7 +27,6 @@ export const command: Command = defineCommand({
       'import and rename the output of docker save',
     ],
   ],
-  schema,
   async run({ file, as }, io) {
     const { importImages } = await import('../../image/manage.ts');
     await withImages(io, (options) => importImages(file, as, options));

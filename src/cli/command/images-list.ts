@@ -1,17 +1,13 @@
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { nameOf } from '../../image/store.ts';
 import { table } from '../table.ts';
 
-const schema = z.object({ json: z.boolean().default(false) });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'list',
   about: 'list the installed images with their digests and package versions',
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
-  schema,
   onLabHost: 'whole',
   async run({ json }, io) {
     const { listTrees } = await import('../../image/manage.ts');

@@ -1,10 +1,7 @@
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { withImages } from '../with-images.ts';
 
-const schema = z.object({ references: z.array(z.string()).min(1) });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'pull',
   about: 'download third-party images, which nodes then run unmodified',
   positionals: [
@@ -24,7 +21,6 @@ export const command: Command = defineCommand({
     ],
     ['chaos images pull docker-daemon:acme/router:7', 'copy from the local Docker daemon'],
   ],
-  schema,
   onLabHost: 'whole',
   async run({ references }, io) {
     const { pullImages } = await import('../../image/manage.ts');

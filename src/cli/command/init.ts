@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { ifThere } from '../../host/absent.ts';
 import { commandText } from '../../report/figures.ts';
@@ -10,15 +9,13 @@ import {
   shortName,
 } from '../../runner/read/named-scenarios.ts';
 import { nearName } from '../../scenario/near-name.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { bundledTemplate } from '../init/bundled-template.ts';
 import { STARTER } from '../init/starter.ts';
 import { writeTemplate } from '../init/template.ts';
 
-const schema = z.object({ name: z.string().optional(), directory: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'init',
   about: 'write a starter scenario, or copy a bundled scenario with its lab',
   positionals: [
@@ -42,7 +39,6 @@ export const command: Command = defineCommand({
     ['chaos init flaky-wan', 'copy a bundled scenario (see chaos list scenarios)'],
     ['chaos init flaky-wan wan-tests', 'copy it into the directory wan-tests'],
   ],
-  schema,
   async run(args, io) {
     const { bundled, directory, note } = readRequest(args);
     const template = bundled === undefined ? STARTER : await bundledTemplate(bundled);
@@ -68,7 +64,13 @@ interface InitRequest {
 }
 
 /** A single argument is the directory for the starter scenario, unless it names a bundled scenario. */
-function readRequest({ name: given, directory }: z.output<typeof schema>): InitRequest {
+function readRequest({
+  name: given,
+  directory,
+}: {
+  name: string | undefined;
+  directory: string | undefined;
+}): InitRequest {
   if (given === undefined) return { directory: '.' };
   const all = bundledScenarios();
   const name = shortName(given) ?? '';

@@ -2,21 +2,11 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { KERNEL_SERIES, seriesNamed } from '../../kernel/series.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { buildBar } from '../build-bar.ts';
 import { fallbackText, kernelText } from '../kernel-text.ts';
 
-const schema = z.object({
-  jobs: z
-    .string()
-    .regex(/^[1-9]\d{0,2}$/, 'expected a number from 1 to 999')
-    .optional(),
-  into: z.string().min(1).optional(),
-  full: z.boolean().default(false),
-  series: z.string().optional(),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'build',
   about: 'build the embedded kernel (takes several minutes; the result is cached)',
   positionals: [],
@@ -25,6 +15,7 @@ export const command: Command = defineCommand({
       type: 'string',
       value: 'N',
       about: 'number of parallel compiler jobs (default: one per core)',
+      schema: z.string().regex(/^[1-9]\d{0,2}$/, 'expected a number from 1 to 999'),
     },
     full: {
       type: 'boolean',
@@ -44,7 +35,6 @@ export const command: Command = defineCommand({
   examples: [
     ['chaos kernel build --series 6.12', 'to use this kernel, set CHAOS_KERNEL_SERIES=6.12'],
   ],
-  schema,
   onLabHost: 'whole',
   async run({ jobs, into, full, series: name }, io) {
     const series = name === undefined ? undefined : seriesNamed(name, '--series');

@@ -1,11 +1,8 @@
-import { z } from 'zod';
 import { ChaosError, jsonText } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { fallbackText, kernelText } from '../kernel-text.ts';
 
-const schema = z.object({ json: z.boolean().default(false), full: z.boolean().default(false) });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'info',
   about: 'show which embedded kernel runs will use',
   positionals: [],
@@ -14,7 +11,6 @@ export const command: Command = defineCommand({
     full: { type: 'boolean', about: 'show the full kernel, which can also run Docker' },
   },
   examples: [],
-  schema,
   onLabHost: 'whole',
   async run({ json, full }, io) {
     const config = full ? 'full' : 'lab';

@@ -1,9 +1,6 @@
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 
-const schema = z.object({});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'containerlab',
   about: 'build unmodified containerlab (needs Go 1.26; the result is cached) and print its path',
   positionals: [],
@@ -14,7 +11,6 @@ export const command: Command = defineCommand({
       'validate a lab with containerlab itself',
     ],
   ],
-  schema,
   onLabHost: 'whole',
   async run(_args, io) {
     const { buildContainerlab } = await import('../../lab/containerlab/binary.ts');

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { talkTo } from '../../runner/held-lab/lab-client.ts';
 import type { Io } from '../io.ts';
@@ -15,9 +14,7 @@ import {
 import { deadRuns } from '../lab/undo-dead-runs.ts';
 
 const PATIENCE_MS = 90_000;
-const schema = z.object({ lab: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'down',
   about: 'stop a lab that is running in the background',
   positionals: [
@@ -25,7 +22,6 @@ export const command: Command = defineCommand({
   ],
   options: {},
   examples: [],
-  schema,
   onLabHost: 'whole',
   async run({ lab: name }, io) {
     const gone = heldLabs(io.env).find((lab) => lab.name === name && !lab.isHeld);

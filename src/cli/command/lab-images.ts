@@ -1,14 +1,7 @@
-import { z } from 'zod';
 import { images } from '../../service/registry.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 
-const schema = z.object({
-  what: z.enum(['build', 'path']),
-  names: z.array(z.string()).default([]),
-  docker: z.enum(['host']).optional(),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'images',
   about: 'build container images for --driver containerlab (needs root; the result is cached)',
   positionals: [
@@ -39,7 +32,6 @@ export const command: Command = defineCommand({
     ['sudo chaos lab images build acme/web:1 frr@trixie', 'include a pulled or imported image'],
     ['sudo chaos lab images build --docker host', "also load them into the host's Docker daemon"],
   ],
-  schema,
   onLabHost: 'whole',
   async run({ what, names, docker }, io) {
     if (what === 'path') {

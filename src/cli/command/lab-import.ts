@@ -1,16 +1,13 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { readDocument } from '../../lab/clab/read-topology.ts';
 import { writeDocument } from '../../lab/clab/write-document.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { labVariables, readLab, readUserFile } from '../../runner/read/read-lab.ts';
 import { readTemplateVariables } from '../../runner/read/template-variables.ts';
 
-const schema = z.object({ file: z.string(), to: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'import',
   about:
     'convert a containerlab template or netlab output to a plain lab file, and list unsupported keys',
@@ -27,7 +24,6 @@ export const command: Command = defineCommand({
   examples: [
     ['chaos lab import clab.yml --to mine.clab.yml', 'convert the output of netlab create'],
   ],
-  schema,
   run({ file, to }, io) {
     // relative paths in the file go on meaning what they mean
     if (to !== undefined && resolve(dirname(to)) !== resolve(dirname(file))) {

@@ -1,23 +1,19 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { jsonText } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import type { LabNodeState } from '../../record/lab-control.ts';
 import type { Io } from '../io.ts';
 import { talkTo } from '../../runner/held-lab/lab-client.ts';
 import { heldLabs, type HeldLab } from '../../runner/held-lab/lab-directory.ts';
 import { table } from '../table.ts';
 
-const schema = z.object({ json: z.boolean().default(false) });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'list',
   about: 'list the running labs with their nodes and addresses',
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
-  schema,
   onLabHost: 'whole',
   async run({ json }, io) {
     const labs = [];

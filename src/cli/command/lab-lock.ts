@@ -1,18 +1,14 @@
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withImages } from '../with-images.ts';
 
-const schema = z.object({ file: z.string() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'lock',
   about: "update a lab's extra packages to their newest versions, and write its lock file",
   positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
   options: {},
   examples: [['chaos lab lock LAB.clab.yml', 'write LAB.clab.lock.json']],
-  schema,
   async run({ file }, io) {
     const { topology } = await readLabOrScenario(file, io);
     if (!topology.nodes.some(({ packages }) => packages !== undefined)) {

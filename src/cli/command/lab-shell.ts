@@ -1,10 +1,7 @@
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 
-const schema = z.object({ node: z.string(), lab: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'shell',
   about: 'open a shell in a node of a running lab',
   positionals: [{ name: 'node', about: 'a node of the lab', required: true }],
@@ -12,7 +9,6 @@ export const command: Command = defineCommand({
     lab: { type: 'string', value: 'NAME', about: 'the lab name (default: the only running lab)' },
   },
   examples: [['chaos lab shell router-a', 'open a shell in router-a, for example to run vtysh']],
-  schema,
   onLabHost: 'parts',
   run({ node, lab }, io, host) {
     const terminal = io.outIsTty;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { sendErrand } from '../errand.ts';
 import { checkDriver } from '../../runner/driver.ts';
 import { runOfLab } from '../../runner/held-lab/prepare-lab.ts';
@@ -8,43 +8,14 @@ import { bringUp } from '../lab/bring-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withCaller } from '../process-signals.ts';
 import {
-  DOCKERS,
-  KERNELS,
-  assignment,
   dockerOption,
   driverOption,
   imageOption,
   kernelOption,
   readAssignments,
-  type RunSettings,
 } from '../run/run-settings.ts';
 
-interface Args extends Pick<RunSettings, 'driver' | 'docker' | 'kernel'> {
-  readonly file: string;
-  readonly d: boolean;
-  readonly hold: boolean;
-  readonly name?: string | undefined;
-  readonly image: readonly string[];
-}
-
-const schema: z.ZodType<Args> = z.object({
-  file: z.string(),
-  d: z.boolean().default(false),
-  hold: z.boolean().default(false),
-  name: z
-    .string()
-    .regex(
-      /^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/,
-      'use only letters, digits and . _ - (at most 41 characters)',
-    )
-    .optional(),
-  image: z.array(assignment).default([]),
-  driver: z.string().default('netns'),
-  docker: z.enum(DOCKERS).default('auto'),
-  kernel: z.enum(KERNELS).default('auto'),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'up',
   about: 'start a lab and keep it running until Ctrl-C, or in the background with -d',
   positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
@@ -55,6 +26,12 @@ export const command: Command = defineCommand({
       type: 'string',
       value: 'NAME',
       about: 'the name to use with exec, shell and down (default: the name in the lab file)',
+      schema: z
+        .string()
+        .regex(
+          /^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/,
+          'use only letters, digits and . _ - (at most 41 characters)',
+        ),
     },
     image: imageOption,
     driver: driverOption,
@@ -65,7 +42,6 @@ export const command: Command = defineCommand({
     ['chaos lab up -d flaky-wan.yml', "start a scenario's lab in the background"],
     ['chaos lab up --driver containerlab LAB.clab.yml', 'run the nodes as Docker containers'],
   ],
-  schema,
   onLabHost: 'parts',
   async prepare(args) {
     if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold cannot be used together');

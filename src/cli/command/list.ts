@@ -1,6 +1,5 @@
-import { z } from 'zod';
 import { ChaosError, jsonText } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import type { Listed } from '../list/listed.ts';
 import { table } from '../table.ts';
@@ -11,13 +10,7 @@ const LISTS = [
 ] as const;
 type ListName = (typeof LISTS)[number];
 
-const schema = z.object({
-  what: z.enum(LISTS),
-  file: z.string().optional(),
-  json: z.boolean().default(false),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'list',
   about: 'list the available faults, observers, probes and other building blocks',
   positionals: [
@@ -29,7 +22,6 @@ export const command: Command = defineCommand({
     ['chaos list faults', 'list all fault types with examples'],
     ['chaos list signals flaky-wan.yml', 'list the signals that checks and measures can use'],
   ],
-  schema,
   async run({ what, file, json }, io) {
     if (file !== undefined && what !== 'signals') {
       throw new ChaosError('usage', `unexpected argument: ${file}`);

@@ -1,16 +1,13 @@
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import type { LiveHistory } from '../../history/latest-results.ts';
 import { openMetrics } from '../../history/open-metrics.ts';
 import { replaceFile } from '../../runner/history-file.ts';
 import { liveHistory } from '../../runner/live-history.ts';
 import { findHistory } from '../../runner/read-history.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { placeOf, runSetOf } from '../runs-to-compare.ts';
 
-const schema = z.object({ runs: z.string(), out: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'metrics',
   about: 'print the latest result of each scenario as OpenMetrics, for Prometheus and Grafana',
   positionals: [{ name: 'runs', about: 'a directory of runs', required: true, file: true }],
@@ -27,7 +24,6 @@ export const command: Command = defineCommand({
       "write a file for node_exporter's textfile collector",
     ],
   ],
-  schema,
   run({ runs, out }, io) {
     const text = openMetrics(historyOf(runs));
     if (out === undefined) io.out(text);

@@ -1,17 +1,14 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { commandText } from '../../report/figures.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { openInBrowser } from '../open/browser.ts';
 import { findReport } from '../open/find-report.ts';
 
-const schema = z.object({ run: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'open',
   about: 'open the report of the latest run, or of RUN, in your browser',
   positionals: [
@@ -28,7 +25,6 @@ export const command: Command = defineCommand({
     ['chaos open reports/index.html', 'open the dashboard'],
     ['BROWSER=firefox chaos open', 'use a specific browser'],
   ],
-  schema,
   async run({ run }, io) {
     const { path, latest } = findReport(run);
     if (latest !== undefined) {

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import { FRAMES_FILE } from '../../host/frame-file.ts';
@@ -10,7 +9,8 @@ import { readRunFile } from '../../runner/run-directory.ts';
 import { writePcapng, type PcapAsked } from '../../runner/write-pcapng.ts';
 import { nearName } from '../../scenario/near-name.ts';
 import { parseQuantity } from '../../scenario/units.ts';
-import { defineCommand, type Command } from '../command.ts';
+import type { OptionSpecs, OptionValues } from '../arguments.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
@@ -20,48 +20,32 @@ import { checkWritable } from '../run/writable-file.ts';
 /** What led to a moment, and what came of it. */
 const AROUND_NS = 3e9;
 
-interface Args {
-  readonly run: string;
-  readonly out?: string | undefined;
-  readonly link: readonly string[];
-  readonly from?: string | undefined;
-  readonly to?: string | undefined;
-  readonly around?: string | undefined;
-  readonly quiet: boolean;
-}
+const options = {
+  out: {
+    type: 'string',
+    short: 'o',
+    value: 'FILE',
+    about: 'the output file, or - for standard output (default: RUN/frames.pcapng)',
+  },
+  link: { type: 'list', value: 'LINK', about: 'include only this link, named as in the report' },
+  from: { type: 'string', value: 'TIME', about: 'start at this time after ready, such as 4m50s' },
+  to: { type: 'string', value: 'TIME', about: 'stop at this time after ready' },
+  around: {
+    type: 'string',
+    value: 'NAME',
+    about: 'include only the time around this step or failed check',
+  },
+  quiet: { type: 'boolean', about: 'do not show progress' },
+} as const satisfies OptionSpecs;
 
-const schema: z.ZodType<Args> = z.object({
-  run: z.string(),
-  out: z.string().optional(),
-  link: z.array(z.string()).default([]),
-  from: z.string().optional(),
-  to: z.string().optional(),
-  around: z.string().optional(),
-  quiet: z.boolean().default(false),
-});
+type Args = OptionValues<typeof options> & { readonly run: string };
 
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'pcap',
   about:
     "write a run's packets to a pcapng file for Wireshark, annotated with the effect of each fault",
   positionals: [{ name: 'run', about: 'a run directory', required: true, file: true }],
-  options: {
-    out: {
-      type: 'string',
-      short: 'o',
-      value: 'FILE',
-      about: 'the output file, or - for standard output (default: RUN/frames.pcapng)',
-    },
-    link: { type: 'list', value: 'LINK', about: 'include only this link, named as in the report' },
-    from: { type: 'string', value: 'TIME', about: 'start at this time after ready, such as 4m50s' },
-    to: { type: 'string', value: 'TIME', about: 'stop at this time after ready' },
-    around: {
-      type: 'string',
-      value: 'NAME',
-      about: 'include only the time around this step or failed check',
-    },
-    quiet: { type: 'boolean', about: 'do not show progress' },
-  },
+  options,
   examples: [
     ['chaos pcap fw', 'write all packets of the run in the directory fw'],
     ['chaos pcap fw --link dci -o dci.pcapng', 'write the packets of one link'],
@@ -70,7 +54,6 @@ export const command: Command = defineCommand({
       'show the packets that the step "bursts" dropped',
     ],
   ],
-  schema,
   async run(args: Args, io: Io) {
     const { run: directory } = args;
     const kept = readRunFile(directory);

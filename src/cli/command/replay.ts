@@ -1,5 +1,4 @@
 import { realpathSync } from 'node:fs';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import type { RunFile } from '../../record/run-file.ts';
@@ -8,7 +7,7 @@ import type { Progress } from '../../runner/caller.ts';
 import { replayDifferences } from '../../runner/compare-logs.ts';
 import { readReplay } from '../../runner/read/replay.ts';
 import { thisMachine } from '../../runner/run.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
@@ -16,23 +15,7 @@ import { indexAt } from '../run/index-of-all.ts';
 import { startProgress } from '../run/progress.ts';
 import { checkTrusted, replayExportedRun, sayReplayResult } from '../run/replay-exported-run.ts';
 
-interface Args {
-  readonly run: string;
-  readonly out?: string | undefined;
-  readonly trust: boolean;
-  readonly quiet: boolean;
-  readonly verbose: boolean;
-}
-
-const schema: z.ZodType<Args> = z.object({
-  run: z.string(),
-  out: z.string().optional(),
-  trust: z.boolean().default(false),
-  quiet: z.boolean().default(false),
-  verbose: z.boolean().default(false),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'replay',
   about: 'rerun a run directory or an exported run, and verify that it is identical',
   positionals: [
@@ -60,12 +43,11 @@ export const command: Command = defineCommand({
     ['chaos replay reports/20261121-120000-flaky-wan-1', 'exit code 0: identical, 1: different'],
     ['chaos replay bug.tar.gz --trust', 'use the kernel, engine and images in the archive'],
   ],
-  schema,
   onLabHost: 'runs',
-  prepare({ run, trust }: Args) {
+  prepare({ run, trust }) {
     if (isFile(run)) checkTrusted(run, trust);
   },
-  async run(args: Args, io: Io, host) {
+  async run(args, io: Io, host) {
     const { run: directory, out, quiet, verbose } = args;
     if (isFile(directory)) {
       if (host === undefined) return replayExportedRun(directory, args, io);

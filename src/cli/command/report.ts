@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { exists } from '../../host/absent.ts';
 import { makeDirectory } from '../../host/make-directory.ts';
 import { isFile } from '../../runner/archive-signature.ts';
@@ -26,9 +25,7 @@ function pageElsewhere(directory: string): ChaosError {
   );
 }
 
-const schema = z.object({ run: z.array(z.string()), out: z.string().optional() });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'report',
   about: 'regenerate the reports of a stored run, or the dashboard of a directory of runs',
   positionals: [
@@ -48,7 +45,6 @@ export const command: Command = defineCommand({
     },
   },
   examples: [['chaos report reports', 'regenerate the dashboard']],
-  schema,
   run({ run, out }, io) {
     if (out !== undefined && run.length > 1) {
       throw new ChaosError('usage', '--out can only be used with a single run');

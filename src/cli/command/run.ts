@@ -2,19 +2,19 @@ import { ChaosError } from '../../errors.ts';
 import type { LabHost } from '../../remote/home/lab-host.ts';
 import { checkDriver } from '../../runner/driver.ts';
 import { thisMachine } from '../../runner/run.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { askedCells } from '../run/asked-cells.ts';
 import { checkDetach, detach } from '../run/detach.ts';
 import { checkHoldOptions } from '../run/hold-options.ts';
 import { failedCells } from '../run/last-failed.ts';
 import { runAsked } from '../run/run-asked.ts';
-import { runOptions, settingsSchema, type RunSettings } from '../run/run-settings.ts';
+import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/summary-of-all.ts';
 import { prepareJunit } from '../run/tell-outcomes.ts';
 import { sayError } from '../say-error.ts';
 
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'run',
   about: 'run scenarios and write their reports',
   positionals: [
@@ -34,7 +34,6 @@ export const command: Command = defineCommand({
     ['chaos run --tag nightly scenarios/ --junit out.xml', 'run all scenarios with a tag, for CI'],
     ['chaos run flaky-wan.yml --on user@labhost', 'run on a lab host and download the report'],
   ],
-  schema: settingsSchema,
   onLabHost: 'runs',
   prepare,
   run: runScenarios,

@@ -1,21 +1,23 @@
-import { z } from 'zod';
 import { jsonText } from '../../errors.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 
 const SCHEMAS = ['scenario', 'report'] as const;
-const schema = z.object({ of: z.enum(SCHEMAS).default('scenario') });
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'schema',
   about: 'print a JSON Schema (draft 2020-12)',
   positionals: [
-    { name: 'of', about: 'the file type (default: scenario)', required: false, choices: SCHEMAS },
+    {
+      name: 'of',
+      about: 'the file type (default: scenario)',
+      default: 'scenario',
+      required: false,
+      choices: SCHEMAS,
+    },
   ],
   options: {},
   examples: [
     ['chaos schema > chaos.schema.json', 'enable YAML completion and validation in your editor'],
   ],
-  schema,
   async run({ of }, io) {
     io.out(jsonText(await schemaOf(of)));
     return 0;

@@ -1,5 +1,4 @@
 import { accessSync, constants, statSync } from 'node:fs';
-import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import { fileError } from '../../host/file-error.ts';
@@ -7,24 +6,18 @@ import { listenAt } from '../../serve/listen-at.ts';
 import { othersMayRead } from '../../serve/others-may-read.ts';
 import { serveRuns } from '../../serve/serve-runs.ts';
 import { newToken } from '../../serve/visitor.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { ProcessSignals } from '../process-signals.ts';
 
-const schema = z.object({
-  dir: z.string().default('reports'),
-  port: z.string().optional(),
-  listen: z.string().optional(),
-  token: z.boolean().default(false),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'serve',
   about: 'serve the dashboard and reports over HTTP, including runs in progress, until Ctrl-C',
   positionals: [
     {
       name: 'dir',
       about: 'a directory of runs, or a run directory (default: reports)',
+      default: 'reports',
       required: false,
       file: true,
     },
@@ -47,7 +40,6 @@ export const command: Command = defineCommand({
     ['chaos serve', 'serve reports/ at http://127.0.0.1:8642/'],
     ['ssh -L 8642:localhost:8642 HOST', 'reach it from another machine without opening a port'],
   ],
-  schema,
   async run({ dir, port, listen, token }, io) {
     const at = listenAt(listen, port);
     checkDirectory(dir);

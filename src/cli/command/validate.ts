@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
-import { z } from 'zod';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { isLabFile } from '../lab/lab-or-scenario.ts';
@@ -14,17 +13,10 @@ import { checkFaultNeeds } from '../../runner/check-faults.ts';
 import { findScenarios } from '../run/find-scenarios.ts';
 import { planOf, type LabInputs } from '../../runner/read/read-plan.ts';
 import { checkDriver, driverFor } from '../../runner/driver.ts';
-import { assignment, driverOption, imageOption, readAssignments } from '../run/run-settings.ts';
+import { setOption, driverOption, imageOption, readAssignments } from '../run/run-settings.ts';
 import { sayError } from '../say-error.ts';
 
-const schema = z.object({
-  file: z.array(z.string()),
-  set: z.array(z.string()).default([]),
-  image: z.array(assignment).default([]),
-  driver: z.string().default('netns'),
-});
-
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'validate',
   about: 'check scenarios and their labs without starting anything',
   positionals: [
@@ -37,12 +29,11 @@ export const command: Command = defineCommand({
     },
   ],
   options: {
-    set: { type: 'list', value: 'NAME=VALUE', about: 'set a scenario parameter' },
+    set: setOption,
     image: imageOption,
     driver: driverOption,
   },
   examples: [['chaos validate scenarios/', 'validate all scenarios in a directory']],
-  schema,
   onLabHost: 'parts',
   async run({ file, set, image, driver }, io, host) {
     await checkDriver({ driver });

@@ -8,26 +8,11 @@ import { thisMachine } from '../../runner/run.ts';
 import { NotCleanError, TrialRuns } from '../../runner/trial-runs.ts';
 import { OUTCOME_TEXTS, tallyText, trialName } from '../../why/finding-text.ts';
 import { worstSample, type Sample } from '../../why/trial.ts';
-import { defineCommand, type Command } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { callerOf, ProcessSignals } from '../process-signals.ts';
 import { wholeNumber } from '../run/run-settings.ts';
 import { table } from '../table.ts';
-
-const schema = z.object({
-  run: z.string(),
-  check: z.string().optional(),
-  tries: wholeNumber
-    .pipe(
-      z
-        .number()
-        .min(3, 'must be at least 3, because fewer runs cannot rule out chance')
-        .max(100, 'must be at most 100'),
-    )
-    .default(3),
-  json: z.boolean().default(false),
-  quiet: z.boolean().default(false),
-});
 
 const EXIT_CODES: Readonly<Record<Explanation['answer'], number>> = {
   needed: EXIT.pass,
@@ -39,7 +24,7 @@ const EXIT_CODES: Readonly<Record<Explanation['answer'], number>> = {
   unknown: EXIT.inconclusive,
 };
 
-export const command: Command = defineCommand({
+export const command = defineCommand({
   name: 'why',
   about: 'find the fault that caused a check to fail, by rerunning without one step at a time',
   positionals: [
@@ -55,6 +40,13 @@ export const command: Command = defineCommand({
       type: 'string',
       value: 'N',
       about: 'number of runs that must pass without a step (default: 3)',
+      schema: wholeNumber.pipe(
+        z
+          .number()
+          .min(3, 'must be at least 3, because fewer runs cannot rule out chance')
+          .max(100, 'must be at most 100'),
+      ),
+      default: 3,
     },
     json: { type: 'boolean', about: 'print the answer and all runs as JSON' },
     quiet: { type: 'boolean', about: 'do not show progress' },
@@ -65,7 +57,6 @@ export const command: Command = defineCommand({
       'exit code 0: answered, 1: the failure was not reproduced, 2: inconclusive',
     ],
   ],
-  schema,
   onLabHost: 'parts',
   prepare({ run, check }) {
     readFailure(run, check);

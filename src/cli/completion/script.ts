@@ -1,4 +1,5 @@
-import { flagsOf, type Command, type CommandEntry } from '../command.ts';
+import { flagsOf } from '../arguments.ts';
+import type { Command, CommandEntry } from '../command.ts';
 
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];

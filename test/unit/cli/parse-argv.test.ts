@@ -1,22 +1,15 @@
 import assert from 'node:assert/strict';
-import { z } from 'zod';
 import { ChaosError } from '../../../src/errors.ts';
 import { parseArgv } from '../../../src/cli/parse-argv.ts';
-import { runOptions, settingsSchema, type RunSettings } from '../../../src/cli/run/run-settings.ts';
-import type { Command } from '../../../src/cli/command.ts';
+import { runOptions } from '../../../src/cli/run/run-settings.ts';
 import { command as labUp } from '../../../src/cli/command/lab-up.ts';
 import { command as pcap } from '../../../src/cli/command/pcap.ts';
 import { completionScript } from '../../../src/cli/completion/script.ts';
 import { commandText } from '../../../src/cli/help.ts';
 
-const run: Command<RunSettings> = {
-  name: 'run',
-  about: '',
+const run = {
   positionals: [{ name: 'file', about: 'scenarios', required: true, many: true }],
   options: runOptions,
-  examples: [],
-  schema: settingsSchema,
-  run: () => Promise.resolve(0),
 };
 
 const refused: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
@@ -36,15 +29,10 @@ const refused: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
 ];
 
 describe('a command that runs another', () => {
-  const exec: Command<{ node: string; lab?: string | undefined; rest: string[] }> = {
-    ...{ name: 'exec', about: '', examples: [], rest: 'COMMAND', run: () => Promise.resolve(0) },
+  const exec = {
+    rest: 'COMMAND',
     positionals: [{ name: 'node', about: 'a node', required: true }],
     options: { lab: { type: 'string', about: 'which lab' } },
-    schema: z.object({
-      node: z.string(),
-      lab: z.string().optional(),
-      rest: z.array(z.string()),
-    }),
   };
   for (const argv of [
     ['--lab', 'l', 'a', 'ip', '-br', 'a', '--', '--lab', 'x'],

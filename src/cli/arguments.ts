@@ -1,0 +1,74 @@
+import type { z } from 'zod';
+
+/** The declaration of an option. Help, completion, validation and the type of the parsed value are derived from it. */
+export interface OptionSpec {
+  /** A `list` option may be given several times. */
+  readonly type: 'string' | 'boolean' | 'list';
+  readonly about: string;
+  /** A one-letter alias: 'o' for `-o`. */
+  readonly short?: string;
+  /** The placeholder in the help text, such as 'DIR'. */
+  readonly value?: string;
+  readonly choices?: readonly string[];
+  /** Validates and converts each value. */
+  readonly schema?: z.ZodType;
+  /** For a `string` option. A `boolean` defaults to false, and a `list` to an empty array. */
+  readonly default?: unknown;
+}
+
+export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
+
+/** The declaration of a positional argument. Only the last one may have `many`. */
+export interface PositionalSpec {
+  readonly name: string;
+  readonly about: string;
+  readonly required: boolean;
+  readonly many?: boolean;
+  readonly choices?: readonly string[];
+  readonly default?: string;
+  /** Values that shells offer for completion. Unlike `choices`, they do not restrict the argument. */
+  readonly suggestions?: () => readonly string[];
+  /** Shells complete the argument as a file name. */
+  readonly file?: boolean;
+}
+
+/** The arguments that a command accepts. */
+export interface CommandSyntax<
+  P extends readonly PositionalSpec[] = readonly PositionalSpec[],
+  O extends OptionSpecs = OptionSpecs,
+> {
+  readonly positionals: P;
+  readonly options: O;
+  /** The placeholder for the words after `--`, if the command passes them on to another program. */
+  readonly rest?: string;
+}
+
+type SingleValue<S> = S extends { schema: z.ZodType<infer T> }
+  ? T
+  : S extends { choices: readonly (infer Choice)[] }
+    ? Choice
+    : string;
+
+type ArgumentValue<S> = S extends { type: 'boolean' }
+  ? boolean
+  : S extends { type: 'list' } | { many: true }
+    ? readonly SingleValue<S>[]
+    : S extends { default: unknown } | { required: true }
+      ? SingleValue<S>
+      : SingleValue<S> | undefined;
+
+export type OptionValues<O> = { readonly [Name in keyof O]: ArgumentValue<O[Name]> };
+
+export type PositionalValues<P extends readonly PositionalSpec[]> = {
+  readonly [S in P[number] as S['name']]: ArgumentValue<S>;
+};
+
+/** An option name as users type it: `-d`, `--out`. */
+export function flagOf(name: string): string {
+  return name.length === 1 ? `-${name}` : `--${name}`;
+}
+
+/** All spellings of an option, the short one first. */
+export function flagsOf(name: string, { short }: OptionSpec): readonly string[] {
+  return (short === undefined ? [name] : [short, name]).map(flagOf);
+}
