@@ -191,11 +191,26 @@ function withOwnPlace(text, path, directory) {
 /** Sources as `edit` makes them. */
 function edited(edit) {
   const setup = ({ onLoad }) =>
-    onLoad({ filter: /\.ts$/ }, ({ path }) => ({
-      contents: edit(readFileSync(path, 'utf8'), path),
-      loader: 'ts',
+    onLoad({ filter: /\.ts$/ }, async ({ path }) => ({
+      contents: await withoutComments(edit(readFileSync(path, 'utf8'), path), path),
+      loader: 'js',
     }));
   return { name: 'edited', setup };
+}
+
+/**
+ * Compiles a module to JavaScript without comments. esbuild otherwise keeps some of them. They would change the engine's
+ * bundle, and with it the timing and the checksum of every run.
+ */
+async function withoutComments(text, path) {
+  const { code } = await transform(text, {
+    loader: 'ts',
+    sourcefile: basename(path),
+    sourcemap: 'inline',
+    minifyWhitespace: true,
+    tsconfigRaw: readFileSync(join(root, 'tsconfig.json'), 'utf8'),
+  });
+  return code;
 }
 
 function bundle(options) {
@@ -265,7 +280,7 @@ function isBuilt(wanted) {
 const id = buildId();
 const wanted = `${process.version} ${id}`;
 if (process.argv.includes('--unless-built') && isBuilt(wanted)) process.exit();
-const { build } = await import('esbuild').catch((error) => {
+const { build, transform } = await import('esbuild').catch((error) => {
   // `npm ci --omit=dev`: whoever wants no tools is told, and has the packages all the same
   if (process.env.npm_lifecycle_event !== 'prepare') throw error;
   console.error(
