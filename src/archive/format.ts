@@ -22,10 +22,10 @@ export const PATHS: Readonly<
 };
 
 export const MAX_MEMBERS = 500_000;
-export const MAX_TOTAL_BYTES: number = 32 * 2 ** 30;
+export const MAX_TOTAL_BYTES = 32 * 2 ** 30;
 /** The largest size that a ustar header can hold. */
-export const MAX_FILE_BYTES: number = 8 * 2 ** 30 - 1;
-export const MAX_MANIFEST_BYTES: number = 2 ** 20;
+export const MAX_FILE_BYTES = 8 * 2 ** 30 - 1;
+export const MAX_MANIFEST_BYTES = 2 ** 20;
 
 export interface ArchiveManifest {
   readonly schema: typeof ARCHIVE_SCHEMA;

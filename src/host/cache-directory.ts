@@ -10,7 +10,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const OURS = 'chaos';
 
 /** What root makes is for everybody: the set-up is done once, then any user runs labs. */
-export const SHARED_CACHE: string = archiveCache ?? '/var/cache/chaos';
+export const SHARED_CACHE = archiveCache ?? '/var/cache/chaos';
 
 /** Where this user makes what is kept: ${XDG_CACHE_HOME:-~/.cache}/chaos, for root SHARED_CACHE. */
 export function cacheOf(environment: Environment): string {

@@ -11,7 +11,7 @@ export const DEBIAN_KEYRING = {
 } as const;
 
 /** What to do when Debian signs with a key that is newer than this version of chaos. */
-export const NEWER_KEYS: string = `upgrade chaos to get Debian's new signing keys, or run: apt-get install --no-install-recommends ${DEBIAN_KEYRING.package}`;
+export const NEWER_KEYS = `upgrade chaos to get Debian's new signing keys, or run: apt-get install --no-install-recommends ${DEBIAN_KEYRING.package}`;
 
 /** The same of the releases that we take packages of; scripts/lock-images.mjs writes it. */
 const OURS = fileURLToPath(new URL('debian-archive.gpg', import.meta.url));

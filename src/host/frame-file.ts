@@ -5,7 +5,7 @@ import { ChaosError } from '../errors.ts';
 export const FRAMES_FILE = 'frames.bin';
 
 /** What is beyond it is counted, and not kept. */
-export const MOST_FRAMES_BYTES: number = 4 * 2 ** 30;
+export const MOST_FRAMES_BYTES = 4 * 2 ** 30;
 
 /**
  * Frames of many wires in one file: 16 bytes each before the frame itself. Little-endian. The embedded kernel writes the same

@@ -7,7 +7,7 @@ export interface GunzipSlots {
 }
 
 export const SLOTS = 4;
-export const SLOT_BYTES: number = 1024 * 1024;
+export const SLOT_BYTES = 1024 * 1024;
 
 /** `failed`: the bytes are JSON of the error's message and code */
 export const SLOT = { empty: 0, full: 1, ended: 2, failed: 3 } as const;

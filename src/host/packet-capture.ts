@@ -19,7 +19,7 @@ const BATCH = 64;
 /** at most this much of a frame is kept */
 export const SNAP_BYTES = 256;
 /** longer than what a card that cuts it up is given at once */
-export const WHOLE_FRAME: number = 2 ** 17;
+export const WHOLE_FRAME = 2 ** 17;
 
 const ETHERTYPE = { IPV4: 0x0800, ARP: 0x0806, IPV6: 0x86dd, VLAN: 0x8100, QINQ: 0x88a8 } as const;
 /** VRRP (RFC 9568), which keepalived can put behind an authentication header; OSPF (RFC 2328); UDP for BFD (RFC 5881, port 3784) */

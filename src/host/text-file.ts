@@ -5,7 +5,7 @@ import { decodeText } from './decode-text.ts';
 import { fileError } from './file-error.ts';
 
 /** Of a file that people write: scenarios, labs, traces, settings. */
-export const MAX_TEXT_BYTES: number = 16 * 2 ** 20;
+export const MAX_TEXT_BYTES = 16 * 2 ** 20;
 
 export interface TextFileOptions {
   /** what was looked for, for the error: 'the lab file' */

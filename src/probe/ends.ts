@@ -33,9 +33,7 @@ export const address: z.ZodType<string> = z
   .refine(isAddress, 'expected an IP address such as 10.0.0.1, 2001:db8::1 or fe80::1%eth1');
 
 /** The keys of these, as written in YAML. */
-export const endsShape: {
-  readonly [K in keyof Required<ProbeEnds>]: z.ZodType<ProbeEnds[K]>;
-} = {
+export const endsShape = {
   from: z.string().describe('source node'),
   to: z.string().describe('destination node or IP address'),
   address: address.optional().describe('destination address, if the destination node has several'),

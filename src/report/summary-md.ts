@@ -39,7 +39,7 @@ export const ICONS = {
 } as const;
 
 /** GitHub drops a summary of a step that is larger than 1 MiB, whole; what else the step writes there counts as well. */
-export const MOST_SUMMARY_BYTES: number = 900 * 1024;
+export const MOST_SUMMARY_BYTES = 900 * 1024;
 
 /** summary.md, for the page of a CI job. */
 export function summaryMarkdown(report: Report): string {

@@ -6,7 +6,7 @@ import { ifThere } from '../host/absent.ts';
 export const ARCHIVE_ROOT = 'chaos-archive';
 
 /** The first member of an archive, in every version of the format. */
-export const MANIFEST_MEMBER: string = `${ARCHIVE_ROOT}/manifest.json`;
+export const MANIFEST_MEMBER = `${ARCHIVE_ROOT}/manifest.json`;
 
 const SIGNATURE_BYTES = 2048;
 

@@ -10,7 +10,7 @@ const NOTHING = [
 ];
 
 /** Of text and data. */
-export const PLAIN_POLICY: string = [...NOTHING, 'sandbox'].join('; ');
+export const PLAIN_POLICY = [...NOTHING, 'sandbox'].join('; ');
 
 /**
  * What a page that lies in a run directory may do. Whoever wrote it may have meant ill, so it is a stranger to this server: in a

@@ -1,13 +1,13 @@
 const DATA = '/var/lib/postgresql/data';
 
 /** What the postmaster says of itself; its eighth line is 'ready' or 'standby' when clients can connect (pidfile.h). */
-export const POSTMASTER_FILE: string = `${DATA}/postmaster.pid`;
+export const POSTMASTER_FILE = `${DATA}/postmaster.pid`;
 
 /**
  * PostgreSQL as a daemon that stays: what needs it to stand still (pg_rewind, a new copy) is done between two runs of the
  * server. `$NODE` is the node's name, `$FOLLOWS` whom it copies at its first start; empty: nobody.
  */
-export const SERVER_SCRIPT: string = `#!/bin/sh
+export const SERVER_SCRIPT = `#!/bin/sh
 set -u
 PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
 config=/etc/postgresql/postgresql.conf
@@ -69,7 +69,7 @@ done
 `;
 
 /** For operators and for \`act:\` steps. */
-export const OPERATOR_SCRIPT: string = `#!/bin/sh
+export const OPERATOR_SCRIPT = `#!/bin/sh
 # pg-node promote             promote this standby to a primary
 # pg-node follow HOST         discard changes that HOST lacks (pg_rewind), then replicate from HOST
 # pg-node rebuild HOST        take a new base backup from HOST, then replicate from HOST

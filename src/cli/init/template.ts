@@ -18,7 +18,7 @@ import { scenarioJsonSchema } from '../../plan/scenario-json-schema.ts';
 const SCHEMA_FILE = 'chaos.schema.json';
 
 /** The first line of a new scenario. It points editors to the schema. */
-export const SCHEMA_COMMENT: string = `# yaml-language-server: $schema=./${SCHEMA_FILE}`;
+export const SCHEMA_COMMENT = `# yaml-language-server: $schema=./${SCHEMA_FILE}`;
 
 export interface TemplateFile {
   /** Relative to the target directory. */

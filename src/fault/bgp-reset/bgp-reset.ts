@@ -1,11 +1,7 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
 
-export interface BgpResetParams {
-  readonly neighbor: string;
-}
-
-const schema: z.ZodType<BgpResetParams> = z.strictObject({
+const schema = z.strictObject({
   neighbor: z
     .string()
     .regex(/^(\*|[0-9a-fA-F.:]+)$/u, "expected an IP address or '*'")
@@ -14,6 +10,8 @@ const schema: z.ZodType<BgpResetParams> = z.strictObject({
       'address of the neighbor to reset (default: all neighbors in all VRFs, including dynamic neighbors)',
     ),
 });
+
+export type BgpResetParams = Readonly<z.output<typeof schema>>;
 
 export const bgpReset: NodeFaultKind<BgpResetParams> = {
   name: 'bgp-reset',

@@ -2,17 +2,13 @@ import { z } from 'zod';
 import { duration, formatQuantity } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
-export interface ClockSkewParams {
-  readonly service: string;
-  readonly ahead?: number | undefined;
-  readonly behind?: number | undefined;
-}
-
-const schema: z.ZodType<ClockSkewParams> = z.strictObject({
+const schema = z.strictObject({
   service: z.string().describe('name of the daemon, such as `keepalived` or `bgpd`'),
   ahead: duration({ min: 1e6 }).optional().describe('how far to move the clock forward'),
   behind: duration({ min: 1e6 }).optional().describe('how far to move the clock back'),
 });
+
+export type ClockSkewParams = Readonly<z.output<typeof schema>>;
 
 /** How old what libfaketime knows of the file may be: reading it at every look at the clock slows a daemon down tenfold. */
 export const SKEW_TAKES_MS = 1000;

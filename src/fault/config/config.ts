@@ -3,15 +3,7 @@ import type { Refusal } from '../../scenario/refusal.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { pathInNode } from '../node/path-in-node.ts';
 
-export interface ConfigParams {
-  readonly file?: string | undefined;
-  readonly text?: string | undefined;
-  readonly reload?: string | undefined;
-  readonly vtysh?: readonly string[] | undefined;
-  readonly undo?: readonly string[] | undefined;
-}
-
-const schema: z.ZodType<ConfigParams> = z.strictObject({
+const schema = z.strictObject({
   file: pathInNode
     .optional()
     .describe(
@@ -37,6 +29,8 @@ const schema: z.ZodType<ConfigParams> = z.strictObject({
     .optional()
     .describe('FRR commands that revert the `vtysh` commands; required with `vtysh`'),
 });
+
+export type ConfigParams = Readonly<z.output<typeof schema>>;
 
 function refuse({ file, text, reload, vtysh, undo }: ConfigParams): Refusal | undefined {
   if ((file === undefined) === (vtysh === undefined)) {

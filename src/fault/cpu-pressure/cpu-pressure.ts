@@ -2,13 +2,7 @@ import { z } from 'zod';
 import { duration, formatQuantity, ratio } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
-export interface CpuPressureParams {
-  readonly service?: string | undefined;
-  readonly share: number;
-  readonly period: number;
-}
-
-const schema: z.ZodType<CpuPressureParams> = z.strictObject({
+const schema = z.strictObject({
   service: z
     .string()
     .optional()
@@ -20,6 +14,8 @@ const schema: z.ZodType<CpuPressureParams> = z.strictObject({
     .default(100e6)
     .describe('length of one period, as in a CFS quota (default 100ms)'),
 });
+
+export type CpuPressureParams = Readonly<z.output<typeof schema>>;
 
 export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   name: 'cpu-pressure',

@@ -3,13 +3,7 @@ import { formatQuantity, size } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { pathInNode } from '../node/path-in-node.ts';
 
-export interface DiskFullParams {
-  readonly path: string;
-  /** bytes */
-  readonly free: number;
-}
-
-const schema: z.ZodType<DiskFullParams> = z.strictObject({
+const schema = z.strictObject({
   path: pathInNode.describe(
     'a directory in the node; the fault affects the whole filesystem that contains it',
   ),
@@ -17,6 +11,8 @@ const schema: z.ZodType<DiskFullParams> = z.strictObject({
     .default(0)
     .describe('free space to leave, rounded up to whole pages (default 0B)'),
 });
+
+export type DiskFullParams = Readonly<z.output<typeof schema>>;
 
 export const diskFull: NodeFaultKind<DiskFullParams> = {
   name: 'disk-full',

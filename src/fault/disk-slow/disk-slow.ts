@@ -2,18 +2,15 @@ import { z } from 'zod';
 import { duration, formatQuantity } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { processKeys, processText, refuseProcessTarget } from '../node/process-target.ts';
-import type { ProcessTarget } from '../node/process-target.ts';
 
-export interface DiskSlowParams extends ProcessTarget {
-  readonly delay: number;
-}
-
-const schema: z.ZodType<DiskSlowParams> = z.strictObject({
+const schema = z.strictObject({
   ...processKeys,
   delay: duration({ min: 1e6, max: 60e9 }).describe(
     'delay added to each `fsync`, `fdatasync`, `sync_file_range`, `msync` and `sync` call',
   ),
 });
+
+export type DiskSlowParams = Readonly<z.output<typeof schema>>;
 
 export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   name: 'disk-slow',

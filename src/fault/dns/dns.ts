@@ -5,16 +5,7 @@ import type { NodeFaultKind } from '../fault.ts';
 
 const ANSWERS = ['wrong', 'slow', 'servfail', 'nxdomain', 'ttl'] as const;
 
-export interface DnsParams {
-  readonly answer: (typeof ANSWERS)[number];
-  readonly name?: string | undefined;
-  readonly address?: string | undefined;
-  readonly delay?: number | undefined;
-  readonly ttl?: number | undefined;
-  readonly resolver: string;
-}
-
-const schema: z.ZodType<DnsParams> = z.strictObject({
+const schema = z.strictObject({
   answer: z
     .enum(ANSWERS)
     .describe(
@@ -45,6 +36,8 @@ const schema: z.ZodType<DnsParams> = z.strictObject({
       'address where the daemon listens on port 53 (default: 127.0.0.1, or else the only address that the daemon listens on)',
     ),
 });
+
+export type DnsParams = Readonly<z.output<typeof schema>>;
 
 function refuse({ answer, address, delay, ttl }: DnsParams): Refusal | undefined {
   if (answer === 'wrong' && address === undefined)

@@ -7,13 +7,7 @@ import { arp } from '../wire/frames/arp.ts';
 import { neighborAdvert } from '../wire/frames/neighbor-advert.ts';
 import { everyText, ROGUE_MAC, senderMac, sendWant, sentDose } from '../wire/sent-frames.ts';
 
-export interface DuplicateIpParams {
-  readonly address: string;
-  readonly mac: string;
-  readonly everyNs: number;
-}
-
-const schema: z.ZodType<DuplicateIpParams> = z
+const schema = z
   .strictObject({
     address: z
       .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
@@ -30,6 +24,8 @@ const schema: z.ZodType<DuplicateIpParams> = z
     mac: readMac(mac) ?? mac,
     everyNs: every,
   }));
+
+export type DuplicateIpParams = Readonly<z.output<typeof schema>>;
 
 /** A second host with an address: whoever has the address in its cache sends to the wrong one (RFC 5227, RFC 4861). */
 export const duplicateIp: WireFaultKind<DuplicateIpParams> = {

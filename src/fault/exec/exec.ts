@@ -2,13 +2,7 @@ import { z } from 'zod';
 import { commandLine, commandWords, count } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
-export interface ExecParams {
-  readonly argv: readonly string[];
-  readonly undo: readonly string[];
-  readonly rc: number;
-}
-
-const schema: z.ZodType<ExecParams> = z.strictObject({
+const schema = z.strictObject({
   argv: commandLine().describe('command and arguments, run without a shell'),
   undo: commandWords.describe(
     'command to run when the fault ends; use `[]` if there is nothing to undo',
@@ -17,6 +11,8 @@ const schema: z.ZodType<ExecParams> = z.strictObject({
     .default(0)
     .describe('expected exit code of both commands (default 0)'),
 });
+
+export type ExecParams = Readonly<z.output<typeof schema>>;
 
 export const exec: NodeFaultKind<ExecParams> = {
   name: 'exec',

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
 import { processKeys, processText, refuseProcessTarget } from '../node/process-target.ts';
-import type { ProcessTarget } from '../node/process-target.ts';
 
 /** signal(7); the ones that a process may get from outside for a reason */
 const SIGNALS = [
@@ -19,12 +18,7 @@ const SIGNALS = [
   'ALRM',
 ] as const;
 
-export interface KillParams extends ProcessTarget {
-  readonly signal: (typeof SIGNALS)[number];
-  readonly restart: boolean;
-}
-
-const schema: z.ZodType<KillParams> = z.strictObject({
+const schema = z.strictObject({
   ...processKeys,
   signal: z
     .enum(SIGNALS)
@@ -39,6 +33,8 @@ const schema: z.ZodType<KillParams> = z.strictObject({
       'restart the program when the fault ends, with its original command, user, environment and log (default `true`)',
     ),
 });
+
+export type KillParams = Readonly<z.output<typeof schema>>;
 
 export const kill: NodeFaultKind<KillParams> = {
   name: 'kill',

@@ -2,14 +2,8 @@ import { z } from 'zod';
 import { formatQuantity, size } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { processKeys, processText, refuseProcessTarget } from '../node/process-target.ts';
-import type { ProcessTarget } from '../node/process-target.ts';
 
-export interface MemoryPressureParams extends ProcessTarget {
-  /** bytes */
-  readonly headroom: number;
-}
-
-const schema: z.ZodType<MemoryPressureParams> = z.strictObject({
+const schema = z.strictObject({
   ...processKeys,
   headroom: size({ min: 0 })
     .default(0)
@@ -17,6 +11,8 @@ const schema: z.ZodType<MemoryPressureParams> = z.strictObject({
       'how much more memory each process may allocate (default 0B); new child processes inherit the limit',
     ),
 });
+
+export type MemoryPressureParams = Readonly<z.output<typeof schema>>;
 
 export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   name: 'memory-pressure',

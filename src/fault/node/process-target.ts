@@ -8,10 +8,7 @@ export interface ProcessTarget {
 }
 
 /** The keys by which faults on processes name them. */
-export const processKeys: {
-  readonly service: z.ZodOptional<z.ZodString>;
-  readonly process: z.ZodOptional<z.ZodString>;
-} = {
+export const processKeys = {
   service: z
     .string()
     .optional()

@@ -1,13 +1,11 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
 
-export interface RestartParams {
-  readonly service: string;
-}
-
-const schema: z.ZodType<RestartParams> = z.strictObject({
+const schema = z.strictObject({
   service: z.string().describe('name of the daemon, such as `zebra` or `keepalived`'),
 });
+
+export type RestartParams = Readonly<z.output<typeof schema>>;
 
 export const restart: NodeFaultKind<RestartParams> = {
   name: 'restart',

@@ -3,12 +3,6 @@ import { hostOf, networkOf } from '../../ip-prefix.ts';
 import type { Refusal } from '../../scenario/refusal.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
-export interface RouteParams {
-  readonly withdraw?: string | undefined;
-  readonly leak?: string | undefined;
-  readonly 'black-hole'?: string | undefined;
-}
-
 const anyPrefix = z.union([z.cidrv4(), z.cidrv6()]);
 
 const prefix = z
@@ -18,7 +12,7 @@ const prefix = z
     'expected a prefix such as 10.0.3.0/24 or 2001:db8::/32',
   );
 
-const schema: z.ZodType<RouteParams> = z.strictObject({
+const schema = z.strictObject({
   withdraw: prefix
     .optional()
     .describe(
@@ -31,6 +25,8 @@ const schema: z.ZodType<RouteParams> = z.strictObject({
     .optional()
     .describe('prefix whose traffic the node drops (with `ip rule`) while it keeps announcing it'),
 });
+
+export type RouteParams = Readonly<z.output<typeof schema>>;
 
 function refuse(params: RouteParams): Refusal | undefined {
   const keys = (['withdraw', 'leak', 'black-hole'] as const).filter(

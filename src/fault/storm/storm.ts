@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { count, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
-import { STORM_SOURCE } from '../../want/want.ts';
-import type { CraftedFrame } from '../../want/want.ts';
+import { STORM_SOURCE, type CraftedFrame } from '../../want/want.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { arp } from '../wire/frames/arp.ts';
 import {
@@ -15,18 +14,10 @@ import { refuseFast, ringLinks } from '../wire/layer-two.ts';
 
 const SORTS = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
 
-export interface StormParams {
-  readonly of: (typeof SORTS)[number];
-  readonly perSecond: number;
-  readonly bytes: number;
-  readonly atMostNs: number;
-  readonly mostAmplified: number;
-}
-
 /** What a lab's wires and one thread can do; a real port's line rate is far beyond it. */
 const MOST_PER_SECOND = 50_000;
 
-const schema: z.ZodType<StormParams> = z
+const schema = z
   .strictObject({
     of: z
       .enum(SORTS)
@@ -54,6 +45,8 @@ const schema: z.ZodType<StormParams> = z
     atMostNs: given['at-most'],
     mostAmplified: given['abort-above'],
   }));
+
+export type StormParams = Readonly<z.output<typeof schema>>;
 
 /** As from a port that has gone mad: its frames go toward one end, or with `link:` alone out of both. */
 export const storm: WireFaultKind<StormParams> = {

@@ -4,17 +4,15 @@ import type { WireFaultKind } from '../fault.ts';
 import { topologyChangeBpdu } from '../wire/frames/bpdu.ts';
 import { everyText, ROGUE_MAC, sendWant, sentDose } from '../wire/sent-frames.ts';
 
-export interface TopologyChangeParams {
-  readonly everyNs: number;
-}
-
-const schema: z.ZodType<TopologyChangeParams> = z
+const schema = z
   .strictObject({
     every: duration({ min: 1e6 })
       .default(1e9)
       .describe('interval between notifications (default 1s)'),
   })
   .transform(({ every }) => ({ everyNs: every }));
+
+export type TopologyChangeParams = Readonly<z.output<typeof schema>>;
 
 /** A port that flaps somewhere below: each notification makes all switches forget quickly what they have learned. */
 export const topologyChange: WireFaultKind<TopologyChangeParams> = {

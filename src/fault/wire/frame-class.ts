@@ -1,8 +1,13 @@
 import { z } from 'zod';
 import type { Refusal } from '../../scenario/refusal.ts';
 import { count, formatQuantity, size } from '../../scenario/units.ts';
-import { isArp, PROTOCOL_CLASSES } from '../../want/want.ts';
-import type { FlowClass, FrameClass, ProtocolClass } from '../../want/want.ts';
+import {
+  isArp,
+  PROTOCOL_CLASSES,
+  type FlowClass,
+  type FrameClass,
+  type ProtocolClass,
+} from '../../want/want.ts';
 import { textOrMap } from './text-or-map.ts';
 
 const protocol: z.ZodType<ProtocolClass> = z
@@ -48,12 +53,7 @@ const flow = z
   }));
 
 /** The keys of a class of frames, to be spread into a kind's own schema. */
-export const frameClassKeys: {
-  readonly protocol: z.ZodOptional<z.ZodType<ProtocolClass>>;
-  readonly flow: z.ZodOptional<z.ZodType<FlowClass>>;
-  readonly 'larger-than': z.ZodOptional<z.ZodType<number>>;
-  readonly connections: z.ZodOptional<z.ZodType<'new'>>;
-} = {
+export const frameClassKeys = {
   protocol: protocol.optional(),
   flow: flow.optional(),
   'larger-than': size({ min: 0, max: 65535 })

@@ -6,7 +6,7 @@ import { RELEASES } from '../../service/release.ts';
 
 type Complaint = Omit<Problem, 'position'>;
 
-export const EXPECTED_IMAGES: string = `one of ${Object.keys(images).join(', ')}, or a public image that they replace (chaos list services)`;
+export const EXPECTED_IMAGES = `one of ${Object.keys(images).join(', ')}, or a public image that they replace (chaos list services)`;
 
 /** What is wrong with an image that is not here and that none of ours stands for, and what to do. */
 export function unknownImage(image: string, node: string): Complaint {

@@ -8,21 +8,20 @@ import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { addressChain } from './address-chain.ts';
 
-export interface AddressParams {
-  readonly address: string;
-  readonly nodes?: readonly string[] | undefined;
-}
+const schema = z.strictObject({
+  address: z.union([z.ipv4(), z.ipv6()]).describe('IP address, without a prefix length'),
+  nodes: names.describe(
+    'nodes to observe, counted together (default: all nodes, counted separately for each network). LANs are separate networks if no bridge or tunnel joins them. All VLANs of a LAN count as one network',
+  ),
+});
+
+export type AddressParams = Readonly<z.output<typeof schema>>;
 
 /** A floating address, whoever moves it: a cluster manager, keepalived, an operator. */
 export const address: ObserverKind<AddressParams> = {
   name: 'address',
   about: 'tracks which nodes hold an IP address, regardless of which program assigned it',
-  schema: z.strictObject({
-    address: z.union([z.ipv4(), z.ipv6()]).describe('IP address, without a prefix length'),
-    nodes: names.describe(
-      'nodes to observe, counted together (default: all nodes, counted separately for each network). LANs are separate networks if no bridge or tunnel joins them. All VLANs of a LAN count as one network',
-    ),
-  }),
+  schema,
   example: 'floating: { address: { address: 10.0.10.100 } }',
   better: { holders: 'one', holder: { bad: ['none', 'several'] }, holds: 'depends' },
   signals(id, params, topology) {

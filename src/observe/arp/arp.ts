@@ -15,33 +15,30 @@ import { names } from '../parameters.ts';
 import { instance } from '../signal-path.ts';
 import { arpChain } from './arp-chain.ts';
 
-export interface ArpParams {
-  readonly address?: string | undefined;
-  readonly nodes?: readonly string[] | undefined;
-  readonly mac?: string | undefined;
-  readonly bridges?: readonly string[] | undefined;
-}
+const schema = z.strictObject({
+  address: z
+    .union([z.ipv4(), z.ipv6()])
+    .optional()
+    .describe('IP address, without a prefix length (default: observe only the switches)'),
+  nodes: names.describe(
+    'hosts whose neighbor caches are observed (default: all nodes except bridges)',
+  ),
+  mac: z
+    .string()
+    .optional()
+    .describe(
+      'MAC address to track in the switches, or an endpoint such as `h1:eth1` to use its MAC address',
+    ),
+  bridges: names.describe('switches to observe (default: all bridges)'),
+});
+
+export type ArpParams = Readonly<z.output<typeof schema>>;
 
 export const arp: ObserverKind<ArpParams> = {
   name: 'arp',
   about:
     'tracks how each host resolves an IP address (ARP or IPv6 neighbor discovery), and the MAC tables of switches',
-  schema: z.strictObject({
-    address: z
-      .union([z.ipv4(), z.ipv6()])
-      .optional()
-      .describe('IP address, without a prefix length (default: observe only the switches)'),
-    nodes: names.describe(
-      'hosts whose neighbor caches are observed (default: all nodes except bridges)',
-    ),
-    mac: z
-      .string()
-      .optional()
-      .describe(
-        'MAC address to track in the switches, or an endpoint such as `h1:eth1` to use its MAC address',
-      ),
-    bridges: names.describe('switches to observe (default: all bridges)'),
-  }),
+  schema,
   example: "gateway: { arp: { address: 10.0.10.1, mac: 'fw-a:eth1' } }",
   better: {
     conflict: 'lower',

@@ -9,12 +9,6 @@ import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { bfdChain } from './bfd-chain.ts';
 
-export interface BfdParams {
-  readonly nodes?: readonly string[] | undefined;
-  /** ns */
-  readonly poll: number;
-}
-
 /** States of RFC 5880 6.2. Init counts as 'down', since bfdd does not log it; 'none': no such session. */
 export const BFD_STATES = ['none', 'admin-down', 'down', 'up'] as const;
 export type BfdState = (typeof BFD_STATES)[number];
@@ -32,15 +26,19 @@ const DIAGNOSTICS = [
 ] as const;
 export type Diagnostic = (typeof DIAGNOSTICS)[number];
 
+const schema = z.strictObject({
+  nodes: names.describe(
+    'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
+  ),
+  poll: poll('daemon'),
+});
+
+export type BfdParams = Readonly<z.output<typeof schema>>;
+
 export const bfd: ObserverKind<BfdParams> = {
   name: 'bfd',
   about: 'tracks BFD sessions, their detection times, and why they went down',
-  schema: z.strictObject({
-    nodes: names.describe(
-      'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
-    ),
-    poll: poll('daemon'),
-  }),
+  schema,
   example: 'fast: { bfd: {} }',
   better: {
     sessions: 'higher',

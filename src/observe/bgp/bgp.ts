@@ -12,15 +12,6 @@ import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { bgpChain } from './bgp-chain.ts';
 
-export interface BgpParams {
-  readonly nodes?: readonly string[] | undefined;
-  readonly prefix?: string | undefined;
-  /** One name for all routers, or a name for each. */
-  readonly vrf?: string | Readonly<Record<string, string>> | undefined;
-  /** ns */
-  readonly poll: number;
-}
-
 /** States of RFC 4271 8.2.2, in order; 'none': no such session, or the daemon does not run. */
 export const SESSION_STATES = [
   'none',
@@ -49,28 +40,32 @@ export type DownReason = (typeof DOWN_REASONS)[number];
 /** It becomes a word of a daemon's command. */
 const vrfName = z.string().regex(/^(?!all$)[\w.-]+$/, 'expected the name of one VRF, such as red');
 
+const schema = z.strictObject({
+  nodes: names.describe(
+    'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
+  ),
+  prefix: z
+    .union([z.cidrv4(), z.cidrv6()], 'expected a prefix such as 10.0.0.0/24 or 2001:db8::/48')
+    .optional()
+    .describe('unicast prefix whose best path is tracked on each router'),
+  vrf: z
+    .union(
+      [vrfName, z.record(z.string(), vrfName)],
+      'expected a VRF name, or a name for each router: { pe1: red }',
+    )
+    .optional()
+    .describe(
+      'VRF of `prefix`: one name, or a name per router such as `{ pe1: red }` (default: the default VRF)',
+    ),
+  poll: poll('daemon'),
+});
+
+export type BgpParams = Readonly<z.output<typeof schema>>;
+
 export const bgp: ObserverKind<BgpParams> = {
   name: 'bgp',
   about: 'tracks BGP sessions as the daemons at both ends report them',
-  schema: z.strictObject({
-    nodes: names.describe(
-      'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
-    ),
-    prefix: z
-      .union([z.cidrv4(), z.cidrv6()], 'expected a prefix such as 10.0.0.0/24 or 2001:db8::/48')
-      .optional()
-      .describe('unicast prefix whose best path is tracked on each router'),
-    vrf: z
-      .union(
-        [vrfName, z.record(z.string(), vrfName)],
-        'expected a VRF name, or a name for each router: { pe1: red }',
-      )
-      .optional()
-      .describe(
-        'VRF of `prefix`: one name, or a name per router such as `{ pe1: red }` (default: the default VRF)',
-      ),
-    poll: poll('daemon'),
-  }),
+  schema,
   example: 'core: { bgp: { prefix: 10.0.10.0/24 } }',
   better: {
     sessions: 'higher',

@@ -8,26 +8,21 @@ import { names, poll } from '../parameters.ts';
 import { instance } from '../signal-path.ts';
 import { conntrackChain } from './conntrack-chain.ts';
 
-export interface ConntrackParams {
-  readonly pair?: readonly string[] | undefined;
-  readonly nodes?: readonly string[] | undefined;
-  /** ns */
-  readonly poll: number;
-}
+const schema = z.strictObject({
+  pair: names.describe('two nodes whose kernel conntrack tables should contain the same sessions'),
+  nodes: names.describe(
+    'additional nodes to observe (default without `pair`: all nodes with the image chaos/firewall)',
+  ),
+  poll: poll('kernel'),
+});
+
+export type ConntrackParams = Readonly<z.output<typeof schema>>;
 
 export const conntrack: ObserverKind<ConntrackParams> = {
   name: 'conntrack',
   about:
     'tracks the conntrack tables of firewalls, the synchronization lag within a pair, and the sessions that survive a failover',
-  schema: z.strictObject({
-    pair: names.describe(
-      'two nodes whose kernel conntrack tables should contain the same sessions',
-    ),
-    nodes: names.describe(
-      'additional nodes to observe (default without `pair`: all nodes with the image chaos/firewall)',
-    ),
-    poll: poll('kernel'),
-  }),
+  schema,
   example: 'state: { conntrack: { pair: [fw-a, fw-b] } }',
   better: {
     sessions: 'higher',

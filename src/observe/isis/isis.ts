@@ -7,23 +7,21 @@ import { LOGGED, pairSignals } from '../session-signals.ts';
 import { shownOfNeighbours } from '../shown.ts';
 import { isisChain } from './isis-chain.ts';
 
-export interface IsisParams {
-  readonly nodes?: readonly string[] | undefined;
-  /** ns */
-  readonly poll: number;
-}
-
 /** In order; 'none': the daemon has no such adjacency. */
 export const ADJACENCY_STATES = ['none', 'initializing', 'up'] as const;
 export type AdjacencyState = (typeof ADJACENCY_STATES)[number];
 
+const schema = z.strictObject({
+  nodes: names.describe('routers to observe (default: all nodes that run FRR)'),
+  poll: poll('daemon'),
+});
+
+export type IsisParams = Readonly<z.output<typeof schema>>;
+
 export const isis: ObserverKind<IsisParams> = {
   name: 'isis',
   about: 'tracks IS-IS adjacencies as the daemons at both ends report them',
-  schema: z.strictObject({
-    nodes: names.describe('routers to observe (default: all nodes that run FRR)'),
-    poll: poll('daemon'),
-  }),
+  schema,
   example: 'core: { isis: {} }',
   better: { neighbors: 'higher', up: 'higher', flaps: 'lower', state: { good: ['up'] } },
   signals: (id, params, topology) => [

@@ -7,18 +7,17 @@ import type { ShownSignal } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { linkChain } from './link-chain.ts';
 
-export interface LinkParams {
-  /** link id, endpoint or `a~b`; all links when it is missing */
-  readonly link?: string | undefined;
-}
+const schema = z.strictObject({
+  link: z.string().optional().describe('link or endpoint to observe (default: all links)'),
+});
+
+export type LinkParams = Readonly<z.output<typeof schema>>;
 
 /** Links as the nodes at their ends see them: administrative state and carrier, from netlink events in the nodes. */
 export const link: ObserverKind<LinkParams> = {
   name: 'link',
   about: 'tracks the carrier and administrative state of links, as the nodes see them',
-  schema: z.strictObject({
-    link: z.string().optional().describe('link or endpoint to observe (default: all links)'),
-  }),
+  schema,
   example: 'dci: { link: { link: dci } }',
   better: { up: 'higher', carrier: 'higher' },
   signals(id, params, topology) {

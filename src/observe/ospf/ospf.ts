@@ -8,13 +8,6 @@ import { shownOfNeighbours } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { ospfChain } from './ospf-chain.ts';
 
-export interface OspfParams {
-  readonly nodes?: readonly string[] | undefined;
-  readonly version: 2 | 3;
-  /** how often each daemon is asked, ns */
-  readonly poll: number;
-}
-
 /** Neighbour states of RFC 2328 10.1, in order; 'none': the daemon knows no such neighbour. */
 export const NEIGHBOR_STATES = [
   'none',
@@ -29,18 +22,22 @@ export const NEIGHBOR_STATES = [
 ] as const;
 export type NeighborState = (typeof NEIGHBOR_STATES)[number];
 
+const schema = z.strictObject({
+  nodes: names.describe('routers to observe (default: all nodes that run FRR or BIRD)'),
+  version: z
+    .union([z.literal(2), z.literal(3)], 'expected 2 or 3')
+    .default(2)
+    .describe('OSPF version: 2 (default), or 3 for IPv6'),
+  poll: poll('daemon'),
+});
+
+export type OspfParams = Readonly<z.output<typeof schema>>;
+
 /** OSPF neighbours as each daemon sees them (its live log), and hellos as the wires deliver them. */
 export const ospf: ObserverKind<OspfParams> = {
   name: 'ospf',
   about: 'tracks OSPF adjacencies as the daemons report them, and hello packets on the links',
-  schema: z.strictObject({
-    nodes: names.describe('routers to observe (default: all nodes that run FRR or BIRD)'),
-    version: z
-      .union([z.literal(2), z.literal(3)], 'expected 2 or 3')
-      .default(2)
-      .describe('OSPF version: 2 (default), or 3 for IPv6'),
-    poll: poll('daemon'),
-  }),
+  schema,
   example: 'core: { ospf: { poll: 1s } }',
   better: { neighbors: 'higher', full: 'higher', 'hello-gap': 'lower', state: { good: ['full'] } },
   signals(id, params, topology) {

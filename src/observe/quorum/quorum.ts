@@ -8,12 +8,6 @@ import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { quorumChain } from './quorum-chain.ts';
 
-export interface QuorumParams {
-  readonly nodes?: readonly string[] | undefined;
-  /** how often each member is asked, ns */
-  readonly poll: number;
-}
-
 /** What a member is by its own word; 'down': it does not run. */
 export const MEMBER_ROLES = ['leader', 'follower', 'no-leader', 'down'] as const;
 export type MemberRole = (typeof MEMBER_ROLES)[number];
@@ -22,16 +16,20 @@ export type MemberRole = (typeof MEMBER_ROLES)[number];
 const ASKED_IMAGES = ['etcd', 'redis', 'corosync', 'mariadb'] as const;
 export type AskedImage = (typeof ASKED_IMAGES)[number];
 
+const schema = z.strictObject({
+  nodes: names.describe(
+    'cluster members (default: all nodes that run etcd, corosync, Redis Sentinel or Galera)',
+  ),
+  poll: poll('member'),
+});
+
+export type QuorumParams = Readonly<z.output<typeof schema>>;
+
 /** What the members of a cluster believe, each asked in its own node: a partition is in nobody's way. */
 export const quorum: ObserverKind<QuorumParams> = {
   name: 'quorum',
   about: 'tracks the leader and the quorum of a cluster, as each member reports them',
-  schema: z.strictObject({
-    nodes: names.describe(
-      'cluster members (default: all nodes that run etcd, corosync, Redis Sentinel or Galera)',
-    ),
-    poll: poll('member'),
-  }),
+  schema,
   example: 'db: { quorum: { poll: 500ms } }',
   better: {
     quorate: 'higher',

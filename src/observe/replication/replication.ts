@@ -8,12 +8,6 @@ import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { replicationChain } from './replication-chain.ts';
 
-export interface ReplicationParams {
-  readonly nodes?: readonly string[] | undefined;
-  /** how often each server is asked, ns */
-  readonly poll: number;
-}
-
 /** What a server is by its own word; 'down': it does not run, or serves nobody. */
 export const SERVER_ROLES = ['primary', 'replica', 'down'] as const;
 export type ServerRole = (typeof SERVER_ROLES)[number];
@@ -22,17 +16,21 @@ export type ServerRole = (typeof SERVER_ROLES)[number];
 const REPLICATING_IMAGES = ['postgres', 'redis'] as const;
 export type ReplicatingImage = (typeof REPLICATING_IMAGES)[number];
 
+const schema = z.strictObject({
+  nodes: names.describe(
+    'servers of one database (default: all nodes that run PostgreSQL or Redis)',
+  ),
+  poll: poll('server'),
+});
+
+export type ReplicationParams = Readonly<z.output<typeof schema>>;
+
 /** Who copies whom, and how far behind: each server asked in its own node. */
 export const replication: ObserverKind<ReplicationParams> = {
   name: 'replication',
   about:
     'tracks the primaries and replicas of a database: their roles, replication lag and diverged histories',
-  schema: z.strictObject({
-    nodes: names.describe(
-      'servers of one database (default: all nodes that run PostgreSQL or Redis)',
-    ),
-    poll: poll('server'),
-  }),
+  schema,
   example: 'copies: { replication: { poll: 500ms } }',
   better: {
     'in-sync': 'higher',

@@ -9,13 +9,6 @@ import { names } from '../parameters.ts';
 import { instance } from '../signal-path.ts';
 import { routesChain } from './routes-chain.ts';
 
-export interface RoutesParams {
-  readonly nodes?: readonly string[] | undefined;
-  /** as written */
-  readonly prefixes?: readonly string[] | undefined;
-  readonly vrf?: string | undefined;
-}
-
 /** What becomes of a node's packets for a prefix. */
 export const FATES = ['delivered', 'no-route', 'black-hole', 'loop'] as const;
 export type Fate = (typeof FATES)[number];
@@ -30,28 +23,32 @@ const prefix = z
     'expected a prefix or an address such as 10.0.2.0/24 or 2001:db8::1',
   );
 
+const schema = z.strictObject({
+  nodes: names.describe(
+    'source nodes whose packets are traced (default: all nodes except bridges)',
+  ),
+  prefixes: z
+    .array(prefix)
+    .min(1)
+    .max(MOST_PREFIXES)
+    .optional()
+    .describe(
+      `up to ${MOST_PREFIXES} prefixes or addresses to trace; each gets \`via\` and \`fate\` signals (default: all prefixes that a node routes via a gateway, except default routes)`,
+    ),
+  vrf: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('packets start in this VRF on the nodes that have it (default: the default VRF)'),
+});
+
+export type RoutesParams = Readonly<z.output<typeof schema>>;
+
 export const routes: ObserverKind<RoutesParams> = {
   name: 'routes',
   about:
     'tracks the forwarding tables of all nodes, and detects black holes and routing loops after every change',
-  schema: z.strictObject({
-    nodes: names.describe(
-      'source nodes whose packets are traced (default: all nodes except bridges)',
-    ),
-    prefixes: z
-      .array(prefix)
-      .min(1)
-      .max(MOST_PREFIXES)
-      .optional()
-      .describe(
-        `up to ${MOST_PREFIXES} prefixes or addresses to trace; each gets \`via\` and \`fate\` signals (default: all prefixes that a node routes via a gateway, except default routes)`,
-      ),
-    vrf: z
-      .string()
-      .min(1)
-      .optional()
-      .describe('packets start in this VRF on the nodes that have it (default: the default VRF)'),
-  }),
+  schema,
   example: 'fib: { routes: { prefixes: [10.0.10.0/24] } }',
   better: {
     complete: 'higher',

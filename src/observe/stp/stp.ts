@@ -8,12 +8,6 @@ import type { ShownSignal, ShownState } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { stpChain } from './stp-chain.ts';
 
-export interface StpParams {
-  readonly bridges?: readonly string[] | undefined;
-  /** as parameters.ts reads it */
-  readonly vlan?: string | undefined;
-}
-
 /** IFLA_BRPORT_STATE in order of its values (linux/if_bridge.h) */
 export const PORT_STATES = ['disabled', 'listening', 'learning', 'forwarding', 'blocking'] as const;
 export type PortState = (typeof PORT_STATES)[number];
@@ -27,6 +21,13 @@ const OVS_RESOLUTION_NS = 40_000_000;
 /** A root port is inferred from BPDUs, which come every hello time (2 s by default). */
 const HELLO_RESOLUTION_NS = 2_000_000_000;
 
+const schema = z.strictObject({
+  bridges: names.describe('bridges to observe (default: all bridges in the lab)'),
+  vlan: vlan.optional().describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
+});
+
+export type StpParams = Readonly<z.output<typeof schema>>;
+
 /**
  * Spanning tree (802.1D): port states from netlink events, the roots that bridges believe in from the BPDUs that
  * they send. A bridge that sends none (no designated port) is not heard, and does not count. Open vSwitch (RSTP or STP) tells
@@ -36,12 +37,7 @@ export const stp: ObserverKind<StpParams> = {
   name: 'stp',
   about:
     'tracks spanning tree (STP and RSTP): root bridges, port states, root ports and topology changes',
-  schema: z.strictObject({
-    bridges: names.describe('bridges to observe (default: all bridges in the lab)'),
-    vlan: vlan
-      .optional()
-      .describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
-  }),
+  schema,
   example: 'tree: { stp: {} }',
   better: {
     changing: 'lower',

@@ -7,25 +7,22 @@ import { names } from '../parameters.ts';
 import { instance } from '../signal-path.ts';
 import { trafficChain } from './traffic-chain.ts';
 
-export interface TrafficParams {
-  /** link ids, endpoints or `a~b`; all links when it is missing */
-  readonly links?: readonly string[] | undefined;
-  /** ns */
-  readonly every: number;
-}
+const schema = z.strictObject({
+  links: names.describe('links to observe (default: all links)'),
+  every: duration({ min: 10e6 })
+    .default(1e9)
+    .describe(
+      'interval between counter readings (default 1s); rates are averaged over this interval',
+    ),
+});
+
+export type TrafficParams = Readonly<z.output<typeof schema>>;
 
 /** What passes on the wires, from the counters of the wire room: exact, however many frames there are. */
 export const traffic: ObserverKind<TrafficParams> = {
   name: 'traffic',
   about: 'tracks the frame rate on each link, storm amplification and queue overflows',
-  schema: z.strictObject({
-    links: names.describe('links to observe (default: all links)'),
-    every: duration({ min: 10e6 })
-      .default(1e9)
-      .describe(
-        'interval between counter readings (default 1s); rates are averaged over this interval',
-      ),
-  }),
+  schema,
   example: 'flood: { traffic: { every: 1s } }',
   better: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
   signals(id, params, topology) {

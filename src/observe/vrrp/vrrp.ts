@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
 import { count } from '../../scenario/units.ts';
-import { familyOf, type IpFamily } from '../../ip-address.ts';
+import { familyOf } from '../../ip-address.ts';
 import { isBridge, refuseLinks, refuseNodes } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind } from '../observer.ts';
@@ -10,21 +10,32 @@ import { shownOfNodes } from '../shown.ts';
 import { instance } from '../signal-path.ts';
 import { vrrpChain } from './vrrp-chain.ts';
 
-export interface VrrpParams {
-  /** the virtual router id, 1..255 */
-  readonly group: number;
-  readonly nodes?: readonly string[] | undefined;
-  /** the virtual address; else it is learned from the adverts */
-  readonly address?: string | undefined;
-  readonly family?: IpFamily | undefined;
-  /** '10', '100.10' (the outer tag first), '0': none */
-  readonly vlan?: string | undefined;
-  /** a link or an endpoint in the LAN */
-  readonly on?: string | undefined;
-}
-
 /** Who stops to claim does so between two adverts; their usual interval. */
 const ADVERT_RESOLUTION_NS = 1_000_000_000;
+
+const schema = z.strictObject({
+  group: count({ min: 1, max: 255 }).describe('virtual router ID (VRID)'),
+  nodes: names.describe(
+    'routers to observe (default: all nodes that run keepalived; the totals are unknown if another node advertises the group)',
+  ),
+  address: z
+    .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
+    .optional()
+    .describe('virtual address (default: learned from the advertisements)'),
+  family: z
+    .enum(['ipv4', 'ipv6'])
+    .optional()
+    .describe('address family, if an IPv4 group and an IPv6 group share the VRID'),
+  vlan: vlan
+    .optional()
+    .describe('VLAN of the group, such as 10; 0 means untagged, and "100.10" is QinQ'),
+  on: z
+    .string()
+    .optional()
+    .describe('a link or endpoint in the LAN of the group, if several LANs use the VRID'),
+});
+
+export type VrrpParams = Readonly<z.output<typeof schema>>;
 
 /**
  * Who answers for the virtual address (address events: truth about ownership, even of a router whose daemon was
@@ -33,27 +44,7 @@ const ADVERT_RESOLUTION_NS = 1_000_000_000;
 export const vrrp: ObserverKind<VrrpParams> = {
   name: 'vrrp',
   about: 'tracks which routers hold a VRRP virtual address, and which routers advertise as master',
-  schema: z.strictObject({
-    group: count({ min: 1, max: 255 }).describe('virtual router ID (VRID)'),
-    nodes: names.describe(
-      'routers to observe (default: all nodes that run keepalived; the totals are unknown if another node advertises the group)',
-    ),
-    address: z
-      .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
-      .optional()
-      .describe('virtual address (default: learned from the advertisements)'),
-    family: z
-      .enum(['ipv4', 'ipv6'])
-      .optional()
-      .describe('address family, if an IPv4 group and an IPv6 group share the VRID'),
-    vlan: vlan
-      .optional()
-      .describe('VLAN of the group, such as 10; 0 means untagged, and "100.10" is QinQ'),
-    on: z
-      .string()
-      .optional()
-      .describe('a link or endpoint in the LAN of the group, if several LANs use the VRID'),
-  }),
+  schema,
   example: 'gw: { vrrp: { group: 51 } }',
   better: {
     transitions: 'lower',

@@ -2,38 +2,29 @@ import { z } from 'zod';
 import { refuseNodes } from '../../observe/lab-view.ts';
 import { count } from '../../scenario/units.ts';
 import type { ProbeKind } from '../probe.ts';
-import {
-  REQUEST_DIRECTIONS,
-  pattern,
-  requestShape,
-  requestSignals,
-  type RequestParams,
-} from '../requests/requests.ts';
+import { REQUEST_DIRECTIONS, pattern, requestShape, requestSignals } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
-export interface CommandParams extends RequestParams {
-  readonly from: string;
-  readonly run: readonly string[];
-  readonly exit: number;
-  readonly expect?: string | undefined;
-}
+const schema = z.strictObject({
+  from: z.string().describe('node that runs the program'),
+  run: z
+    .array(z.string().min(1))
+    .min(1)
+    .describe('program and arguments as a list, run without a shell'),
+  exit: count({ min: 0, max: 255 }).default(0).describe('expected exit code (default 0)'),
+  expect: pattern
+    .optional()
+    .describe('regular expression that the output (stdout and stderr) must match'),
+  ...requestShape({ rate: 1, timeout: 5e9 }),
+});
+
+export type CommandParams = Readonly<z.output<typeof schema>>;
 
 /** Whatever a program of the node can tell: a process each time, so keep its rate low. */
 export const command: ProbeKind<CommandParams> = {
   name: 'command',
   about: 'runs a program in a node repeatedly, and checks its exit code, output and duration',
-  schema: z.strictObject({
-    from: z.string().describe('node that runs the program'),
-    run: z
-      .array(z.string().min(1))
-      .min(1)
-      .describe('program and arguments as a list, run without a shell'),
-    exit: count({ min: 0, max: 255 }).default(0).describe('expected exit code (default 0)'),
-    expect: pattern
-      .optional()
-      .describe('regular expression that the output (stdout and stderr) must match'),
-    ...requestShape({ rate: 1, timeout: 5e9 }),
-  }),
+  schema,
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',
   better: REQUEST_DIRECTIONS,
   signals: (id, params) => requestSignals(id, params, `'${params.run.join(' ')}'`),

@@ -1,71 +1,58 @@
 import { z } from 'zod';
 import { familyOf } from '../../ip-address.ts';
-import type { AddressType } from '../../observe/decode/dns-message.ts';
 import { instance } from '../../observe/signal-path.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import { address, endsShape, refuseEnds, shownFlow, type ProbeEnds } from '../ends.ts';
+import { address, endsShape, refuseEnds, shownFlow } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
-import {
-  REQUEST_DIRECTIONS,
-  requestShape,
-  requestSignals,
-  type RequestParams,
-} from '../requests/requests.ts';
+import { REQUEST_DIRECTIONS, requestShape, requestSignals } from '../requests/requests.ts';
 import { answerFormat } from './answer-format.ts';
 import { dnsChain } from './dns-chain.ts';
-
-export interface DnsParams extends ProbeEnds, RequestParams {
-  readonly port: number;
-  readonly name: string;
-  readonly type: AddressType;
-  readonly clients: number;
-  /** how long a client keeps an answer; a number is ns */
-  readonly cache: 'none' | 'ttl' | 'forever' | number;
-  /** addresses that the name may have, by names for them */
-  readonly sites: Readonly<Record<string, string>>;
-}
 
 /** All may ask at one moment, and a server's socket holds some 250 queries by default. */
 const MOST_CLIENTS = 200;
 const MOST_USES_PER_S = 2000;
 const DOMAIN_NAME = /^(?=.{1,253}\.?$)[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
 
+const schema = z.strictObject({
+  ...endsShape,
+  port: count({ min: 1, max: 65535 }).default(53).describe('port of the DNS server (default 53)'),
+  name: z
+    .string()
+    .regex(DOMAIN_NAME, 'expected a domain name such as www.example.com')
+    .describe('name to resolve'),
+  type: z.enum(['A', 'AAAA']).default('A').describe('record type (default A)'),
+  clients: count({ min: 1, max: MOST_CLIENTS })
+    .default(1)
+    .describe(`number of clients, each with its own cache, 1 to ${MOST_CLIENTS} (default 1)`),
+  cache: z
+    .union([z.enum(['none', 'ttl', 'forever']), duration({ min: 1_000_000 })])
+    .default('none')
+    .describe(
+      'how long a client caches an answer: `none` (default), `ttl`, a fixed duration that ignores the TTL, or `forever` (the client resolves the name only once)',
+    ),
+  sites: z
+    .record(
+      z.string().regex(/^[\w.-]+$/, 'expected a name such as site-a'),
+      address.refine(
+        (text) => !text.includes('%'),
+        "an address in a DNS record cannot have an interface suffix ('%')",
+      ),
+    )
+    .default({})
+    .describe(
+      'map from site names of your choice to the addresses that `name` can resolve to; each site gets a `share` signal',
+    ),
+  ...requestShape({ rate: 1, timeout: 1e9 }),
+});
+
+export type DnsParams = Readonly<z.output<typeof schema>>;
+
 /** One class of clients. In each request all of them need the name, and those whose answer has expired ask the server. */
 export const dns: ProbeKind<DnsParams> = {
   name: 'dns',
   about:
     'simulates clients that resolve and cache a DNS name, and reports which address they use and when they switch',
-  schema: z.strictObject({
-    ...endsShape,
-    port: count({ min: 1, max: 65535 }).default(53).describe('port of the DNS server (default 53)'),
-    name: z
-      .string()
-      .regex(DOMAIN_NAME, 'expected a domain name such as www.example.com')
-      .describe('name to resolve'),
-    type: z.enum(['A', 'AAAA']).default('A').describe('record type (default A)'),
-    clients: count({ min: 1, max: MOST_CLIENTS })
-      .default(1)
-      .describe(`number of clients, each with its own cache, 1 to ${MOST_CLIENTS} (default 1)`),
-    cache: z
-      .union([z.enum(['none', 'ttl', 'forever']), duration({ min: 1_000_000 })])
-      .default('none')
-      .describe(
-        'how long a client caches an answer: `none` (default), `ttl`, a fixed duration that ignores the TTL, or `forever` (the client resolves the name only once)',
-      ),
-    sites: z
-      .record(
-        z.string().regex(/^[\w.-]+$/, 'expected a name such as site-a'),
-        address.refine(
-          (text) => !text.includes('%'),
-          "an address in a DNS record cannot have an interface suffix ('%')",
-        ),
-      )
-      .default({})
-      .describe(
-        'map from site names of your choice to the addresses that `name` can resolve to; each site gets a `share` signal',
-      ),
-    ...requestShape({ rate: 1, timeout: 1e9 }),
-  }),
+  schema,
   example: 'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100 } }',
   better: { ...REQUEST_DIRECTIONS, answer: { bad: ['none'] }, moved: 'depends' },
   signals(id, params) {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endsShape, refuseEnds, shownFlow, type ProbeEnds } from '../ends.ts';
+import { endsShape, refuseEnds, shownFlow } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_DIRECTIONS,
@@ -8,46 +8,38 @@ import {
   requestShape,
   requestSignals,
   sessionKey,
-  type RequestParams,
 } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
-export interface HttpParams extends ProbeEnds, RequestParams {
-  readonly port: number;
-  readonly path: string;
-  /** default: the address, with the port if it is not 80 */
-  readonly host?: string | undefined;
-  /** default: any below 400 */
-  readonly status?: number | undefined;
-  readonly expect?: string | undefined;
-  readonly session: boolean;
-}
+const schema = z.strictObject({
+  ...endsShape,
+  port: count({ min: 1, max: 65535 }).default(80).describe('server port (default 80)'),
+  path: z
+    .string()
+    .regex(/^\/[^\s#]*$/, 'expected a path such as /health')
+    .default('/')
+    .describe('request path (default `/`)'),
+  host: z
+    .string()
+    .regex(/^[^\s/]+$/, 'expected a name such as www.example.com')
+    .optional()
+    .describe('value of the Host header (default: the address, with the port if it is not 80)'),
+  status: count({ min: 100, max: 599 })
+    .optional()
+    .describe('expected status code (default: any status below 400)'),
+  expect: pattern.optional().describe('regular expression that the response body must match'),
+  session: sessionKey,
+  ...requestShape({ rate: 10, timeout: 1e9 }),
+});
+
+export type HttpParams = Readonly<z.output<typeof schema>>;
 
 /** Requests to a web server of the lab. */
 export const http: ProbeKind<HttpParams> = {
   name: 'http',
   about:
     'sends HTTP requests to a server in the lab, and measures failures, latency and session survival',
-  schema: z.strictObject({
-    ...endsShape,
-    port: count({ min: 1, max: 65535 }).default(80).describe('server port (default 80)'),
-    path: z
-      .string()
-      .regex(/^\/[^\s#]*$/, 'expected a path such as /health')
-      .default('/')
-      .describe('request path (default `/`)'),
-    host: z
-      .string()
-      .regex(/^[^\s/]+$/, 'expected a name such as www.example.com')
-      .optional()
-      .describe('value of the Host header (default: the address, with the port if it is not 80)'),
-    status: count({ min: 100, max: 599 })
-      .optional()
-      .describe('expected status code (default: any status below 400)'),
-    expect: pattern.optional().describe('regular expression that the response body must match'),
-    session: sessionKey,
-    ...requestShape({ rate: 10, timeout: 1e9 }),
-  }),
+  schema,
   example: 'web: { http: { from: client-a, to: server, path: /health, rate: 10/s } }',
   better: REQUEST_DIRECTIONS,
   signals: (id, params) => requestSignals(id, params, `GET ${params.path} on ${params.to}`),

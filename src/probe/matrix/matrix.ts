@@ -9,16 +9,6 @@ import type { ProbeKind, ReachSignal } from '../probe.ts';
 import { cutFormat } from './cut-format.ts';
 import { matrixChain } from './matrix-chain.ts';
 
-export interface MatrixParams extends Pick<
-  PacketProbeParams,
-  'family' | 'rate' | 'size' | 'timeout'
-> {
-  readonly from: string | readonly string[];
-  readonly to?: string | readonly string[] | undefined;
-  /** by node */
-  readonly addresses: Readonly<Record<string, string>>;
-}
-
 /** 32 nodes with each other; a pair takes two of the engine's 4096 open files. */
 const MOST_PAIRS = 1000;
 const MOST_PACKETS_PER_S = 20_000;
@@ -44,25 +34,29 @@ export function flowOf(
   return { ...params, from, to, address: Object.hasOwn(addresses, to) ? addresses[to] : undefined };
 }
 
+const schema = z.strictObject({
+  from: nodes.describe('source nodes'),
+  to: nodes.optional().describe('destination nodes (default: the nodes in `from`)'),
+  addresses: z
+    .record(z.string(), address)
+    .default({})
+    .describe('map from node to destination address, for nodes that have several addresses'),
+  family: packetProbeShape.family,
+  rate: rate({ min: 1, max: 1000 })
+    .default(2)
+    .describe('packets per second for each pair, 1/s to 1000/s (default 2/s)'),
+  size: packetProbeShape.size,
+  timeout: packetProbeShape.timeout,
+});
+
+export type MatrixParams = Readonly<z.output<typeof schema>>;
+
 /** A flow one way for each ordered pair, so that a cut in one direction shows as such. */
 export const matrix: ProbeKind<MatrixParams> = {
   name: 'matrix',
   about:
     'sends UDP packets between all pairs of nodes, and reports which nodes can reach each other',
-  schema: z.strictObject({
-    from: nodes.describe('source nodes'),
-    to: nodes.optional().describe('destination nodes (default: the nodes in `from`)'),
-    addresses: z
-      .record(z.string(), address)
-      .default({})
-      .describe('map from node to destination address, for nodes that have several addresses'),
-    family: packetProbeShape.family,
-    rate: rate({ min: 1, max: 1000 })
-      .default(2)
-      .describe('packets per second for each pair, 1/s to 1000/s (default 2/s)'),
-    size: packetProbeShape.size,
-    timeout: packetProbeShape.timeout,
-  }),
+  schema,
   example: 'mesh: { matrix: { from: [client-a, fw-a, server], rate: 2/s } }',
   better: { ok: 'higher', reaches: 'higher', unreachable: 'lower', cut: { good: ['none'] } },
   signals(id, params) {

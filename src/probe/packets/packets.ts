@@ -4,25 +4,14 @@ import type { Directions } from '../../observe/direction.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import type { Refusal } from '../../scenario/refusal.ts';
 import { NS_PER_S, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
-import { endsShape, familyAsked, refuseEnds, type ProbeEnds } from '../ends.ts';
+import { endsShape, familyAsked, refuseEnds } from '../ends.ts';
 
 /** What the packet probes (icmp, udp) have in common. */
-export interface PacketProbeParams extends ProbeEnds {
-  /** packets per second */
-  readonly rate: number;
-  /** of the IP packet, its headers included, bytes */
-  readonly size: number;
-  /** a packet that takes longer is lost, ns */
-  readonly timeout: number;
-}
-
 /** IP header, ICMP or UDP header (8), our sequence number (4) */
 export const SMALLEST_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
 
 /** The keys of both kinds, as written in YAML (`ok` is the plan's, not the kind's). */
-export const packetProbeShape: {
-  readonly [K in keyof Required<PacketProbeParams>]: z.ZodType<PacketProbeParams[K]>;
-} = {
+export const packetProbeShape = {
   ...endsShape,
   rate: rate({ min: 1, max: 10_000 })
     .default(100)
@@ -34,6 +23,8 @@ export const packetProbeShape: {
     .default(NS_PER_S)
     .describe('time after which a packet counts as lost, 1ms to 60s (default 1s)'),
 };
+
+export type PacketProbeParams = Readonly<z.output<z.ZodObject<typeof packetProbeShape>>>;
 
 /** What an account finds out (`sinkOf` in account-run.ts), and what it means to people. */
 export interface AccountTexts {

@@ -1,7 +1,7 @@
 import { exactTail, outputTail, type RequestFailure } from './failure.ts';
 
 /** The `http` and `tcp` probes match at most this much of a response. */
-export const MAX_RESPONSE_BYTES: number = 8 * 2 ** 20;
+export const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
 
 export function fits(response: string, expected: string | undefined): boolean {
   return expected === undefined || new RegExp(expected, 'u').test(response);

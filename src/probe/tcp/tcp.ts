@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endsShape, isAddress, refuseEnds, shownFlow, type ProbeEnds } from '../ends.ts';
+import { endsShape, isAddress, refuseEnds, shownFlow } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_DIRECTIONS,
@@ -8,37 +8,32 @@ import {
   requestShape,
   requestSignals,
   sessionKey,
-  type RequestParams,
 } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
-export interface TcpParams extends ProbeEnds, RequestParams {
-  /** of a service in `to`; without it the probe has a server of its own there, which sends back what it gets */
-  readonly port?: number | undefined;
-  readonly send?: string | undefined;
-  readonly expect?: string | undefined;
-  readonly session: boolean;
-}
+const schema = z.strictObject({
+  ...endsShape,
+  port: count({ min: 1, max: 65535 })
+    .optional()
+    .describe('port of a service on the destination (default: chaos starts its own echo server)'),
+  send: z.string().optional().describe('data to send to the service, such as `"PING\\r\\n"`'),
+  expect: pattern
+    .optional()
+    .describe(
+      'regular expression that the response must match (default: a successful connection is enough)',
+    ),
+  session: sessionKey,
+  ...requestShape({ rate: 10, timeout: 1e9 }),
+});
+
+export type TcpParams = Readonly<z.output<typeof schema>>;
 
 /** Connections as users have them: one for each request, or one that has to live through everything. */
 export const tcp: ProbeKind<TcpParams> = {
   name: 'tcp',
   about:
     'opens TCP connections, and measures failures, latency and whether a long-lived session survives',
-  schema: z.strictObject({
-    ...endsShape,
-    port: count({ min: 1, max: 65535 })
-      .optional()
-      .describe('port of a service on the destination (default: chaos starts its own echo server)'),
-    send: z.string().optional().describe('data to send to the service, such as `"PING\\r\\n"`'),
-    expect: pattern
-      .optional()
-      .describe(
-        'regular expression that the response must match (default: a successful connection is enough)',
-      ),
-    session: sessionKey,
-    ...requestShape({ rate: 10, timeout: 1e9 }),
-  }),
+  schema,
   example: 'ssh: { tcp: { from: client-a, to: server, session: true, rate: 10/s } }',
   better: { ...REQUEST_DIRECTIONS, lost: 'lower', session: { good: ['open'] } },
   signals(id, params) {

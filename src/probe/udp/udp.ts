@@ -6,17 +6,10 @@ import {
   packetProbeShape,
   packetSignals,
   refusePackets,
-  type PacketProbeParams,
 } from '../packets/packets.ts';
 import type { ProbeKind } from '../probe.ts';
 
-export interface UdpParams extends PacketProbeParams {
-  /** of the receiver; by default one that follows from the probe's name, as the sender's */
-  readonly port?: number | undefined;
-  readonly 'source-port'?: number | undefined;
-}
-
-export const udpShape: { readonly [K in keyof Required<UdpParams>]: z.ZodType<UdpParams[K]> } = {
+export const udpShape = {
   ...packetProbeShape,
   port: count({ min: 1, max: 65535 })
     .optional()
@@ -27,6 +20,8 @@ export const udpShape: { readonly [K in keyof Required<UdpParams>]: z.ZodType<Ud
       'source port, which affects the path that bonds and ECMP routers select (default: derived from the probe name, so that probes spread across paths like real users)',
     ),
 };
+
+export type UdpParams = Readonly<z.output<z.ZodObject<typeof udpShape>>>;
 
 /** Datagrams one way, from a socket in `from` to a socket in `to`: both are ours, on one clock, so delay is exact. */
 export const udp: ProbeKind<UdpParams> = {

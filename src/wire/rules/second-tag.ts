@@ -8,8 +8,8 @@ import { isArp, type FlowClass, type FrameClass, type ProtocolClass } from '../.
  * The types of both tags: of the first the bits that 0x8100 and 0x88a8 share, so that one comparison says it either way.
  */
 const TAG_TYPES = `${field(12, 6)} & 0xf6570000ffff`;
-export const TWO_TAGS: string = `${TAG_TYPES} == 0x800000008100`;
-export const FEWER_TAGS: string = `${TAG_TYPES} != 0x800000008100`;
+export const TWO_TAGS = `${TAG_TYPES} == 0x800000008100`;
+export const FEWER_TAGS = `${TAG_TYPES} != 0x800000008100`;
 
 /** Where BPDUs are sent to, whatever tags they have. */
 export const BRIDGES = 'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 }';

@@ -10,7 +10,7 @@ const DATA_BYTES = 128;
 /** a socket reports each error once; more in a row than packets in flight means that it is of no use */
 const MAX_ERRORS = 1000;
 /** of a probe's packet: its deadline waits for nobody */
-export const SEND_FLAGS: number = MSG.DONTWAIT | MSG.NOSIGNAL;
+export const SEND_FLAGS = MSG.DONTWAIT | MSG.NOSIGNAL;
 
 /** A growing column of numbers that is handed over as a typed array. */
 class Column {
