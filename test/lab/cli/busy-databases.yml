@@ -1,5 +1,5 @@
-# Databases whose disks are slow, and clients that write the next record as soon as they may: whenever the run is
-# killed, all of them are in the middle of a write.
+# The databases have slow disks, and the clients write continuously. Whenever the run is killed, every database is in
+# the middle of a write.
 name: busy-databases
 lab: ../fault/databases.clab.yml
 
