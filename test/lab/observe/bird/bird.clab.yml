@@ -1,4 +1,4 @@
-# b2 - b1 - f3: BIRD with a BIRD and an FRR for neighbours; OSPF, BGP and BFD over IPv4 and IPv6.
+# b2 - b1 - f3: a BIRD router with one BIRD neighbor and one FRR neighbor. They run OSPF, BGP and BFD over IPv4 and IPv6.
 # BFD is restarted because BIRD may try to bind an address just before the kernel has finished adding it.
 name: bird
 

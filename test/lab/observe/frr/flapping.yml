@@ -1,6 +1,6 @@
 name: flapping
 lab: one-link.clab.yml
-# Polls are too rare to see any of this.
+# The polling interval is too long to see any of these changes.
 observe:
   ospf: { ospf: { poll: 60s } }
   ospf6: { ospf: { version: 3, poll: 60s } }

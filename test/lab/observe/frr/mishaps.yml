@@ -12,7 +12,7 @@ timeline:
   - { id: killed, at: 1s, for: 2s, kill: { node: r2, service: bgpd } }
   - { id: skewed, at: 1s, for: 12s, clock-skew: { node: r1, service: ospfd, behind: 1h } }
   - { id: off, at: 10s, for: 2s, node-stop: { node: r2 } }
-  # more lines at once than the socket of a live log holds
+  # This logs more lines at once than the socket of a live log can buffer.
   - id: flood
     at: 20s
     for: 3s

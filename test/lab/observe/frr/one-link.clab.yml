@@ -1,4 +1,4 @@
-# FRR 8.4 and FRR 10.3, with every protocol between them on short timers
+# FRR 8.4 and FRR 10.3 run every protocol between them, with short timers.
 name: one-link
 topology:
   defaults:

@@ -1,4 +1,4 @@
-# FRR 8.4 and FRR 10.3, with every protocol between them: short timers on eth1, the defaults on eth2
+# FRR 8.4 and FRR 10.3 run every protocol between them, with short timers on eth1 and the defaults on eth2.
 name: two-links
 topology:
   defaults:

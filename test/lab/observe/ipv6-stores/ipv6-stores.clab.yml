@@ -1,4 +1,4 @@
-# Redis servers that listen on IPv6 alone, one of them in a node that has IPv4 too, and a sentinel.
+# A sentinel, and Redis servers that listen only on IPv6. One of the servers is in a node that also has IPv4.
 name: ipv6-stores
 
 topology:

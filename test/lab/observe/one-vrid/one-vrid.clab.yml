@@ -1,4 +1,4 @@
-# one VRID for six virtual routers: on two LANs, in VLANs, in a VLAN of a VLAN, and of both versions of IP
+# Six virtual routers share one VRID: on two LANs, in VLANs, in QinQ, and in both address families.
 name: one-vrid
 topology:
   groups:

@@ -1,4 +1,4 @@
-# two routers with nothing but IPv6 between them, and a loopback each
+# Two routers with an IPv6-only link between them. Each has a loopback address.
 name: ospf6
 topology:
   groups:

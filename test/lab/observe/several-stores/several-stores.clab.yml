@@ -1,5 +1,5 @@
-# Installations that have nothing to do with each other, of each daemon two: a master with its replica and a master alone; two
-# etcds and two corosyncs, each alone.
+# Two unrelated installations of each daemon: a Redis master with a replica and a standalone master, two standalone etcd
+# servers, and two standalone corosync nodes.
 name: several-stores
 
 topology:

@@ -1,4 +1,4 @@
-# The witness listens before anything is tracked.
+# Start the reference monitor before any connection is tracked.
 chrt -f 1 conntrack -E -o timestamp &
 sleep 0.2
 nft -f /etc/nftables.conf

@@ -1,5 +1,5 @@
-# A firewall pair with conntrackd, for IPv4 and IPv6. The witnesses write to cmd.log of their nodes; they run at
-# real-time priority, because their time stamps are their own.
+# A firewall pair with conntrackd, for IPv4 and IPv6. The reference monitors write to cmd.log in their nodes. They run at
+# real-time priority, because they timestamp events when they read them.
 name: tables
 
 topology:

@@ -20,9 +20,9 @@ ready:
     ]
 settled: [mark.holders == 1]
 timeline:
-  # by this the clock of the witnesses is set against that of the run
+  # This marker relates the reference monitors' clock to lab time.
   - { id: marked, at: 100ms, act: { as: client, argv: [ip, address, add, 192.0.2.1/32, dev, lo] } }
-  # connections outlast the time that their copies take
+  # The connections last longer than their synchronization takes.
   - { id: far, at: 500ms, for: 24s, impair: { link: 'server:eth1', delay: 50ms } }
   - { id: slow-sync, at: 1s, for: 3s, impair: { link: 'fw-b:eth1', delay: 30ms } }
   - { id: takeover, at: 4500ms, for: 5s, carrier-loss: { link: 'fw-a:eth1' } }
@@ -40,9 +40,9 @@ timeline:
       - mac-flapping: { link: 'fw-b:eth1', toward: outside, of: 'fw-a:eth1', every: 700ms }
   - { id: unplugged, at: 21s, for: 1500ms, carrier-loss: { link: 'client:eth1' } }
   - { id: flushed, at: 24s, act: { as: fw-a, argv: [conntrack, -F] } }
-  # the witness of fw-b ends with its node
+  # The reference monitor of fw-b stops with its node.
   - { id: stopped, at: 27s, for: 2s, node-stop: { node: fw-b } }
-  # more changes than the observer follows
+  # This exceeds the observer's maximum event rate.
   - id: flood
     at: 31s
     act:
@@ -53,7 +53,7 @@ timeline:
           -c,
           'for i in $$(seq 1300); do for p in 2 3; do echo fdb replace 02:00:00:00:00:99 dev eth$$p master static; done; done | bridge -batch -',
         ]
-  # entries that come without an event
+  # These entries appear without an event.
   - {
       id: silenced,
       at: 31s,

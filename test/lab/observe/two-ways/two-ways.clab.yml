@@ -1,4 +1,4 @@
-# Two routers with two equal links, in both families, and a witness. r1 has routes by hand as well.
+# Two dual-stack routers with two equal-cost links, and a reference monitor. r1 also has static routes.
 name: two-ways
 
 topology:
@@ -6,7 +6,7 @@ topology:
     kind: linux
     image: chaos/frr
     binds: [frr.conf:/etc/frr/frr.conf:ro]
-    # ospf6d takes its router id from the addresses that it finds at its start
+    # ospf6d derives its router ID from the addresses that exist when it starts.
     cmd: sh -c 'sleep 1; cd /usr/lib/frr; ./zebra -d; ./ospfd -d; ./ospf6d -d; sleep 1; vtysh -b; exec chrt -f 1 ip -oneline -tshort monitor route nexthop link address'
   nodes:
     r1:

@@ -1,5 +1,5 @@
-# The client reaches the server through fw1 or fw2. Both translate its address, and fw2 drops the answers from port 81.
-# The switch has a MAC entry as EVPN writes it. The last two nodes run OSPF daemons that chaos does not follow.
+# The client reaches the server through fw1 or fw2. Both translate its address, and fw2 drops the replies from port 81.
+# The switch has a MAC entry like those that EVPN writes. The last two nodes run OSPF daemons that chaos does not observe.
 name: unseen
 topology:
   defaults:

@@ -51,5 +51,5 @@ timeline:
           'ip link set eth1 address 02:00:00:00:00:01 && ip address add 10.0.3.1/24 dev eth1 && arping -qUc1 -I eth1 10.0.3.1; true',
         ]
 recovery: 1s
-# without state synchronisation the sessions do not survive the way back
+# Without state synchronization, the sessions do not survive the failback.
 settled: ['state.sessions["fw2"] > 0']

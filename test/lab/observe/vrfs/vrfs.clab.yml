@@ -13,7 +13,7 @@ topology:
         - ip link add eth1.20 link eth1 up master blue type vlan id 20
         - ip link set eth2 master red
         - ip link set eth3 master blue
-        # FRR can miss an interface that changes its VRF while the configuration loads
+        # FRR can miss an interface that changes its VRF while the configuration loads.
         - sleep 0.2
         - vtysh -f /edge.conf
   nodes:
