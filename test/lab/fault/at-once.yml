@@ -5,15 +5,15 @@ probes:
   ping: { icmp: { from: left, to: right, rate: 10/s } }
 ready: { within: 20s, hold: 1s, that: [ping.ok] }
 timeline:
-  # left is at it until 3 s, and again from 4 s to 6 s; right's own are due meanwhile
+  # left is busy until 3 s, and again from 4 s to 6 s. The faults in right are due during these periods.
   - id: slow
     at: 1s
     for: 3s
     exec: { node: left, argv: [sleep, '2'], undo: [sleep, '2'] }
   - { id: still, at: 2s, for: 3s, node-pause: { node: right } }
-  # of the node that is busy: its turn comes at 3 s
+  # This fault waits for the busy node until 3 s.
   - { id: after, at: 2s, for: 1ms, exec: { node: left, argv: ['true'], undo: [] } }
-  # both at the same moment, each for a second
+  # Both faults start at the same time and take one second each.
   - id: both
     at: 10s
     for: 2s
@@ -24,7 +24,7 @@ timeline:
     at: 14s
     for: 2s
     exec: { node: [left, right], argv: [sleep, '1'], undo: [] }
-  # done whole or not at all: right's part is refused
+  # The command fails in right, so the whole fault is rolled back.
   - id: half
     at: 18s
     for: 4s

@@ -10,7 +10,7 @@ topology:
         - ip address add 10.0.3.1/24 dev eth3
     pg:
       image: chaos/postgres
-      # as some images have it: not where Debian has its socket
+      # Some images use a different socket path than Debian does.
       env: { POSTGRES_SETTINGS: "unix_socket_directories='/tmp'" }
       exec: [ip address add 10.0.1.2/24 dev eth1]
     redis:

@@ -1,4 +1,4 @@
-# Faults on databases by the names of their services; what they did is asked of the databases' own clients.
+# Faults on database services, measured with each database's client.
 name: databases
 lab: { file: databases.clab.yml }
 

@@ -1,4 +1,4 @@
-# Faults in nodes that are done, read back, and make no difference to anybody.
+# Node faults that are injected and read back correctly, but have no effect.
 name: in-vain
 lab: { file: routing/routing.clab.yml }
 

@@ -1,4 +1,4 @@
-# Frames that lie, to nodes that have reason not to listen, and to some that do.
+# Spoofed frames, sent to nodes that ignore them and to nodes that accept them.
 name: not-believed
 lab: { file: switched/switched.clab.yml }
 

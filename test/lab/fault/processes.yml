@@ -1,4 +1,4 @@
-# Faults on processes and nodes; what they did is asked of ps, ip and fping, run in the nodes while they are in force.
+# Faults on processes and nodes, measured by ps, ip and fping in the nodes while the faults are active.
 name: processes
 lab: { file: ../../../labs/vrrp-pair/vrrp-pair.clab.yml }
 

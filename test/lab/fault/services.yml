@@ -1,4 +1,4 @@
-# Faults on routes, names, files, clocks and resources; what they did is asked of ip, fping, dig, dd and logs.
+# Faults on routes, DNS, files, clocks and resources, measured by ip, fping, dig, dd and logs.
 name: services
 lab: { file: routing/routing.clab.yml }
 
@@ -201,7 +201,7 @@ timeline:
   - { id: cpu, at: 152s, for: 8s, cpu-pressure: { node: ns, share: 10%, period: 1s } }
   - {
       id: cpu-dig,
-      # well within a slice: the slices begin when all processes stand still, some ms after the fault's own time
+      # Stay well inside a period. Periods start when all processes are frozen, a few ms after the fault starts.
       at: 157200ms,
       for: 1ms,
       exec: { node: client, argv: [dig, '@10.0.2.53', www.lab, '+tries=1', '+time=3'], undo: [] },

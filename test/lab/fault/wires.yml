@@ -1,4 +1,4 @@
-# Faults on wires; what they did is asked of fping, ping, iperf3, tcpdump, ip, bridge and nstat in the nodes.
+# Link faults, measured by fping, ping, iperf3, tcpdump, ip, bridge and nstat in the nodes.
 name: wires
 lab: { file: switched/switched.clab.yml }
 
@@ -10,7 +10,7 @@ probes:
 ready: { within: 60s, hold: 5s, that: [there.ok, gw.master == r1] }
 
 timeline:
-  # what is lost is to be the packets of fping, and not the ARP of a neighbour that was to be asked again just then
+  # The faults should drop fping's packets, not an ARP refresh that happens to be due at that time.
   - id: h1-knows
     at: 1s
     act: { as: h1, argv: [ip, neighbor, change, 10.0.0.12, dev, eth1, nud, permanent] }
@@ -18,7 +18,7 @@ timeline:
     at: 1s
     act: { as: h2, argv: [ip, neighbor, change, 10.0.0.11, dev, eth1, nud, permanent] }
 
-  # impair: between h1 and its switch, or one way
+  # impair: between h1 and its switch, or in one direction.
   - { id: late, at: 2s, for: 2s, impair: { link: to-h1, delay: 20ms } }
   - id: late-fping
     at: 2500ms
@@ -46,7 +46,7 @@ timeline:
   - id: overtaken
     at: 33s
     for: 4s
-    # datagrams are 10 ms apart: one that is not delayed comes before the last one that was
+    # Datagrams are 10 ms apart, so one that is not delayed overtakes the previous delayed one.
     impair: { link: to-h1, toward: sw-a, delay: 15ms, reorder: 25% }
   - id: overtaken-iperf3
     at: 33500ms
@@ -65,7 +65,7 @@ timeline:
     at: 45500ms
     act: { as: h1, argv: [fping, -q, -c, '150', -i, '1', -p, '13', -t, '500', 10.0.0.12] }
 
-  # TCP over a wire that loses one segment of fifty
+  # TCP over a link that loses one segment in fifty.
   - { id: tcp, at: 51s, for: 12s, impair: { link: to-h1, toward: sw-a, loss: 2% } }
   - id: tcp-before
     at: 51200ms
@@ -84,7 +84,7 @@ timeline:
     at: 62900ms
     act: { as: h1, argv: [nstat, -asz, TcpRetransSegs, IpOutDiscards] }
 
-  # large packets are dropped; nothing passes; no carrier; shut
+  # Large packets dropped, black hole, carrier loss and admin down.
   - { id: mtu, at: 64s, for: 2s, drop: { link: to-h1, larger-than: 1000B } }
   - id: mtu-small
     at: 64500ms
@@ -107,7 +107,7 @@ timeline:
   - { id: shut-sw-a, at: 80500ms, act: { as: sw-a, argv: [ip, -br, link, show, eth3] } }
   - { id: open-h1, at: 83s, act: { as: h1, argv: [ip, -br, address, show, eth1] } }
 
-  # sides, behind switches that take no part
+  # A partition behind switches that are on neither side.
   - { id: sides, at: 89s, for: 2s, partition: { groups: [[h1, r1], [h2, r2]] } }
   - id: sides-h1
     at: 89500ms
@@ -116,7 +116,7 @@ timeline:
     at: 89500ms
     act: { as: h2, argv: [fping, -q, -c, '5', -p, '50', 10.0.0.1, 10.0.0.2, 10.0.0.11], rc: 1 }
 
-  # frames that nobody in the lab has sent, as if from h1
+  # Crafted frames that appear to come from h1.
   - id: flood
     at: 93s
     for: 1s
@@ -178,7 +178,7 @@ timeline:
     for: 2s
     topology-change: { end: 'h1:eth1', direction: out, every: 500ms }
   - { id: changing-sw-a, at: 141500ms, act: { as: sw-a, argv: [ip, -d, -j, link, show, br0] } }
-  # new connections are refused, and lost without a word, while an old one goes on
+  # New connections are rejected, then silently dropped, while an existing connection continues.
   - id: old-iperf3
     at: 143s
     act: { as: h1, argv: [iperf3, -b, 1M, -t, '5', -c, 10.0.0.12] }
@@ -234,10 +234,10 @@ timeline:
   - id: moving-fping
     at: 173s
     act: { as: r1, argv: [fping, -q, -c, '10', -p, '60', 10.0.0.12], rc: 1 }
-  # the switches send to h1's port what is for h2, until h2 speaks
+  # The switches send h2's traffic to h1's port until h2 sends a frame.
   - { id: heard, at: 175s, act: { as: h2, argv: [fping, -q, -c, '1', 10.0.0.11] } }
 
-  # a cable too many, which spanning tree blocks; a port that does not hear of it, which makes a loop
+  # An extra cable, which spanning tree blocks. Then a port that receives no BPDUs, which creates a loop.
   - { id: ports, at: 176s, act: { as: sw-b, argv: [bridge, link, show] } }
   - { id: cable, at: 177s, for: 4s, loop: { join: ['sw-a:eth3', 'sw-b:eth3'] } }
   - { id: cable-ports, at: 180s, act: { as: sw-b, argv: [bridge, link, show] } }

@@ -24,7 +24,7 @@ topology:
         - ip address add 10.0.1.2/30 dev eth1
         - ip address add 10.0.2.2/30 dev eth2
         - ip address add 10.2.3.1/32 dev lo
-        # BIRD has started before the VRF existed
+        # BIRD started before the VRF existed.
         - birdc configure
   links:
     - endpoints: [frr:eth1, bird:eth1]

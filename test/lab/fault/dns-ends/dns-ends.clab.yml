@@ -1,4 +1,4 @@
-# Three name servers. One has NAT of its own, so its tracked connections outlive the fault's nftables table.
+# Three name servers. One has other NAT rules, so its tracked connections outlive the fault's nftables table.
 name: dns-ends
 topology:
   defaults:

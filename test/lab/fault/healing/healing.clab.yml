@@ -1,5 +1,5 @@
-# A router with every sort of static configuration that a fault could lose. It runs BIRD, because zebra rewrites and deletes
-# next-hop objects that others have made.
+# A router with every kind of static configuration that a fault could lose. It runs BIRD, because zebra rewrites and deletes
+# next-hop objects that it did not create.
 name: healing
 topology:
   defaults: { kind: linux }

@@ -25,7 +25,7 @@ address add fd00:20::1/64 dev vlan20 nodad
 address add 10.0.30.1/24 dev bond0
 address add 10.0.40.1/24 dev br0
 END
-# next-hop objects need carrier
+# Next-hop objects need carrier.
 sleep 2
 ip -batch - <<END
 nexthop add id 1001 via 10.0.10.2 dev vlan10
@@ -60,7 +60,7 @@ neighbor add proxy 10.0.0.8 dev eth1
 rule add pref 100 from 10.0.11.0/24 table 1000
 xfrm policy add src 10.0.50.0/24 dst 10.0.51.0/24 dir out action block
 END
-# the usual change for VRFs: look up local addresses after them
+# The usual setup for VRFs: look up local addresses after the VRF tables.
 ip -6 rule add pref 32765 table local
 ip -6 rule del pref 0
 tc qdisc add dev eth1 root handle 1: pfifo limit 500

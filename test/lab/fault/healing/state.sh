@@ -1,6 +1,6 @@
-# Prints a checksum of the node's state, and how the state differs from the first one that was taken since the node booted.
+# Prints a checksum of the node's state, and the differences from the first snapshot since the node booted.
 {
-  # ids that the kernel and zebra assign are left out
+  # Omit the IDs that the kernel and zebra assign.
   printf '%s\n' 'link show' 'address show' 'route show table all' 'nexthop show' 'rule show' \
     'neighbor show nud permanent' 'neighbor show proxy' 'xfrm policy list' | ip -oneline -batch - |
     sed -E '/^id .* proto zebra/d; s/^[0-9]+: (\S)/\1/; s/@if[0-9]+//; s/nhid [0-9]+ (.*proto bgp)/\1/; s/unbalanced_time \S+//'

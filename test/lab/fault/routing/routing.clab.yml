@@ -1,4 +1,4 @@
-# A client and a name server behind a router each, BGP between them; the smallest lab for faults on routes and names.
+# The smallest lab for route and DNS faults: a client and a name server, each behind a BGP router.
 #
 #   client -- r1 -- r2 -- ns
 name: routing
@@ -19,7 +19,7 @@ topology:
       exec:
         - ip address add 10.0.1.10/24 dev eth1
         - ip route add default via 10.0.1.1
-        # every two seconds: something reaches the disk, and something asks for 32 MB
+        # Every two seconds, one command syncs to disk and another allocates 32 MB.
         - sh -c 'while sleep 2; do dd if=/dev/zero of=/tmp/synced bs=1 count=1 conv=fsync 2>/tmp/sync; dd if=/dev/null of=/dev/null bs=32M count=1 2>/tmp/memory; done </dev/null >/dev/null 2>&1 &'
     r1:
       group: routers

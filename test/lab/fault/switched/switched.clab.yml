@@ -1,5 +1,5 @@
-# Two switches with two cables between them, a host and a router on each: the smallest lab in which every fault on wires
-# has somebody to act on. Slow links: a loop of fast ones would keep the machine busy for ever.
+# Two switches joined by two links, with a host and a router on each. This is the smallest lab in which every link fault
+# has an effect. The links are slow, because a loop of fast links would keep the machine permanently busy.
 #
 #   h1 -- sw-a ==(dci, spare)== sw-b -- h2      sw-a is the root, sw-b blocks its end of spare
 #   r1 ----'                      '---- r2      each router is master of one virtual address

@@ -9,7 +9,7 @@ timeline:
   - { id: icmp, at: 1s, for: 1s, drop: { link: wire, protocol: icmp } }
   - { id: udp, at: 3s, for: 1s, drop: { link: wire, protocol: udp } }
   - { id: ipv4, at: 5s, for: 1s, impair: { link: wire, match: { protocol: ipv4 }, loss: 50% } }
-  # a ping has 84 bytes, and the tag is no part of it
+  # A ping has 84 bytes, not counting the tag.
   - { id: large, at: 7s, for: 1s, drop: { link: wire, larger-than: 84B } }
 recovery: { until: ready, at-most: 10s }
 expect:

@@ -1,4 +1,4 @@
-# Databases that were there before a run and go on after it: of two kinds with a replica.
+# Databases that exist before a run and outlive it. Two of them have a replica.
 name: records
 topology:
   defaults: { kind: linux }
