@@ -8,7 +8,7 @@ probes:
 ready: { within: 60s, hold: 2s, that: [db.leaders == 1, db.quorate == 3, users.ok] }
 timeline:
   - { id: cut, at: 1s, for: 10s, black-hole: { node: { now: db.leader } } }
-  # who comes back may ask for another election
+  # A returning member may trigger another election.
   - id: killed
     when:
       { that: db.leader != none and db.quorate == 3, hold: 3s, after: cut.end + 2s, at-most: 60s }

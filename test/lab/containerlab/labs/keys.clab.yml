@@ -1,4 +1,4 @@
-# Every key of a node that is honoured, so that a command in the node can see it.
+# Sets every supported node key, so that a command in the node can observe its effect.
 name: keys
 topology:
   defaults:

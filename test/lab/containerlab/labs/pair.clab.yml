@@ -1,4 +1,4 @@
-# Two hosts, one of them with something of each sort that a restart could lose.
+# Two hosts. One of them has each kind of state that a restart could lose.
 name: pair
 topology:
   defaults:

@@ -1,4 +1,4 @@
-# Two balancers with a floating address, on one wire with their users and the server behind them.
+# Two load balancers with a floating address, on the same LAN as their clients and their server.
 name: balancers
 
 topology:

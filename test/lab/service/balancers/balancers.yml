@@ -15,7 +15,7 @@ expect:
       always: vip.master == lb-b and site.ok,
       during: balancer.start + 6s .. balancer.end,
     }
-  # a router that is killed cannot give it back
+  # A killed router cannot release the address.
   - {
       name: the other one takes it from who routes no more,
       always: 'vip.holds["lb-b"] and site.ok',

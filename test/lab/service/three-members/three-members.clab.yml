@@ -1,4 +1,4 @@
-# Three corosync members. Node ids from 10 on are written in two ways; c finds a lost token later than the others.
+# Three corosync members. Node IDs from 10 up have two notations. Node c detects a lost token later than the others.
 name: three-members
 topology:
   defaults: { kind: linux }

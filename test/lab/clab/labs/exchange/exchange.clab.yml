@@ -1,4 +1,4 @@
-# three members of an exchange: one LAN, and everybody's routes at everybody's
+# Three members of an internet exchange share one LAN and learn all routes from each other.
 name: exchange
 topology:
   kinds:

@@ -1,4 +1,4 @@
-# one LAN over a routed underlay: a bridge and a VXLAN device in each leaf
+# One LAN over a routed underlay. Each leaf has a bridge and a VXLAN device.
 name: stretched-lan
 
 mgmt:

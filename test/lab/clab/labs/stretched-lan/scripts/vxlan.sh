@@ -1,5 +1,5 @@
 #!/bin/sh
-# vxlan.sh LOCAL REMOTE: put eth2 into one broadcast domain with the other leaf's
+# Usage: vxlan.sh LOCAL REMOTE. Puts eth2 into one broadcast domain with eth2 of the other leaf.
 set -e
 ip link add br100 type bridge
 ip link set br100 up
