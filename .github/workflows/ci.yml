@@ -81,7 +81,7 @@ jobs:
             !coverage/tmp
           retention-days: 14
 
-  # The README's commands, as an ordinary user and with Ubuntu's restriction of user namespaces in force.
+  # Runs the README's commands as an ordinary user, with Ubuntu's restriction of user namespaces enabled.
   quick-start:
     name: Quick start
     runs-on: ubuntu-24.04

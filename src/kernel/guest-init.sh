@@ -1,17 +1,17 @@
-# The guest's init: PID 1 of the embedded kernel (started as guest-command.ts says), with the engine's command line as
-# arguments, in a network namespace of its own: the kernel's first one is full of fallback tunnels. What the guest sees
-# is the host's /, read-only under a tmpfs, without any place where an earlier run or another user may have left
-# something. Starting a process costs 10-20 ms in here: do much with few.
+# The guest's init, PID 1 of the embedded kernel (see guest-command.ts). Its arguments are the engine's command line.
+# It runs in a new network namespace, because the initial one is full of fallback tunnels. The guest's root is a
+# read-only host directory under a tmpfs overlay. Directories where earlier runs or other users may have left files are
+# hidden. Starting a process costs 10-20 ms in the guest, so this script starts as few as possible.
 #
-# Host directories come in as file descriptors of the kernel process under fixed numbers, so that no path of this
-# machine is on the kernel's command line (which is mixed into its random numbers):
-# (the root itself is one of them where nodes are made of layers)
-#   4 this directory   5 dist of chaos   6 node_modules   7 the run directory   8 node's directory   10 programs   12 and on: layers
+# Host directories are passed as file descriptors of the kernel process with fixed numbers. This keeps host paths off the
+# kernel's command line, which is mixed into its random numbers. With image layers, the root is passed this way too.
+#   4: this directory   5: dist of chaos   6: node_modules   7: the run directory   8: the directory of Node
+#   10: Docker programs   12 and higher: image layers
 set -e
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-# mount(8) since 2.39 hands hostfs its path in a way that hostfs does not understand
+# Since version 2.39, mount(8) uses new system calls that cannot pass a path to hostfs.
 export LIBMOUNT_FORCE_MOUNT2=always
-# a packaged kernel has its drivers in modules, in a place of its own; without them there is not even an overlay
+# A packaged kernel has its drivers as modules in a separate directory. Even overlayfs is one of them.
 [ -z "$chaos_modules" ] || insmod "$chaos_modules"/*/kernel/fs/overlayfs/overlay.ko
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir /run/upper /run/work /run/root
@@ -27,14 +27,14 @@ fd=12
   done
   unset IFS
 } >/run/fstab
-# mount(8) reads there what is mounted already
+# mount(8) needs /proc to see the existing mounts.
 mount -t proc proc /proc
 mount -a -T /mnt/guest.fstab -T /run/fstab
 if [ -n "$chaos_modules" ]; then
   mkdir -p /run/root/usr/lib/modules
   mount --bind "$chaos_modules" /run/root/usr/lib/modules
 fi
-# a Docker of the guest's own: its images (a disk), and programs that are not the system's (descriptor 10)
+# For a private Docker daemon, mount the disk with its images and the directory with extra programs (descriptor 10).
 if [ -n "$chaos_docker" ]; then
   mkdir /run/root/chaos/images /run/root/chaos/programs
   mount -r -t ext4 -o noload /dev/ubda /run/root/chaos/images
@@ -53,16 +53,16 @@ export CHAOS_LAYERS HOME=/root LANG=C.UTF-8 TZ=UTC TERM=dumb USER=root LOGNAME=r
 cd /run-dir
 set +e
 exec 3</dev/tty1 4>/dev/tty1
-# from here on nobody mounts anything of the host, loads a module, or opens the console that the engine speaks through
+# From here on, no process can mount host directories, load modules, or open the engine's console.
 closed=/sys/module/um_arch/parameters/closed
 if [ -e "$closed" ]; then
   echo Y >"$closed"
   echo 1 >/proc/sys/kernel/modules_disabled
 fi
 "$@" <&3 >&4 3<&- 4>&-
-# the starter reads this on the console (guest-command.ts)
+# The runner reads this line from the console (embedded.ts).
 echo "chaos-engine-ended $?"
-# what was written to /run-dir is on the host already: hostfs writes through
+# No sync is needed, because hostfs writes /run-dir through to the host.
 echo o >/proc/sysrq-trigger
-# the kernel halts when this shell first waits; as PID 1 it must not end before
+# The kernel halts when this shell first waits. As PID 1, the shell must not exit before that.
 exec sleep infinity

@@ -1,13 +1,13 @@
-# The first thing that runs on a lab host, which may have nothing of ours: finds this build of chaos and a Node, or takes
-# them, and becomes the keeper. Home sets: build, platform, install (yes or no), timeout_s. Only lines that begin with
-# "chaos-host:" are ours; the user's shell may have printed anything.
+# The first script that runs on a lab host, where chaos may not be installed. It finds or installs this build of chaos and
+# a Node, and then becomes the server relay. The client sets build, platform, install (yes or no) and timeout_s. Status
+# lines begin with "chaos-host:", because the user's shell may print other output.
 exec 3>&1
 say() { printf '\nchaos-host: %s\n' "$*" >&3; }
 base=${XDG_DATA_HOME:-$HOME/.local/share}/chaos
 
 find_chaos() {
   others=
-  # not `chaos`, which may be Chaos Toolkit's
+  # Look for `chaoslab`, because `chaos` may belong to Chaos Toolkit.
   on_path=$(readlink -f "$(command -v chaoslab)")
   for chaos in "$base/$build" "${on_path%/dist/cli/main.js}" "$base"/*; do
     [ -f "$chaos/dist/cli/main.js" ] || continue
@@ -28,7 +28,7 @@ find_node() {
   return 1
 }
 
-# An archive in pieces, each after eight digits of its size: a connection that falls silent ends this as well.
+# Reads an archive in chunks, each preceded by its size in eight digits. A silent connection ends the loop by a timeout.
 pieces() {
   while size=$(timeout "$timeout_s" head -c 8) && [ "${size:-0}" -gt 0 ]; do
     timeout "$timeout_s" head -c "$size" || return
@@ -40,13 +40,13 @@ take() (
   mkdir -p "$base" && new=$(mktemp -d "$base/.new.XXXXXX") || exit
   trap 'rm -rf "$new"; rmdir "$base" 2>/dev/null' EXIT
   trap 'exit 1' HUP INT PIPE TERM
-  # of one that was killed
+  # Remove the leftovers of killed installations.
   find "$base" -maxdepth 1 -name '.new.*' -mtime +0 -exec rm -rf {} +
-  # tar would go on to the end of the archive
+  # Check the free space first, because tar would continue to the end of the archive on a full disk.
   [ "$(($(stat -f -c '%a * %S' "$new")))" -ge "$((lacks_mb << 20))" ] || { echo No space left >&2 && exit 1; }
   say send
   pieces | LC_ALL=C tar -xzm --no-same-owner -f - -C "$new" || exit
-  # another command may have been faster
+  # A concurrent command may have installed the same part already.
   for part in "$new"/*; do mv -T "$part" "$base/${part##*/}" 2>/dev/null || :; done
 )
 
@@ -57,7 +57,7 @@ find_node || { lacks_mb=$((lacks_mb + 100)) && say lacks-node "$(node --version 
 if [ "$lacks_mb" != 0 ]; then
   [ "$(uname -sm)" = "$platform" ] || { say platform "$(uname -sm)" && exit 69; }
   [ "$install" = yes ] && take && find_chaos || exit 69
-  # it says why it does not start
+  # Run the installed Node again, so that it prints why it does not start.
   find_node || { "$base/node" --version; exit 69; }
 fi
 say starts "$chaos"

@@ -1,4 +1,4 @@
-# one node runs an image that none of ours stands for, as it is
+# One node runs an unmodified image that has no built-in replacement.
 name: foreign
 topology:
   nodes:

@@ -1,4 +1,4 @@
-# A fault that is in force for longer than anybody waits.
+# A fault that stays active for longer than any test waits.
 name: lossy
 lab: ../../../labs/two-nodes/two-nodes.clab.yml
 probes: { ping: { icmp: { from: left, to: right, rate: 100/s } } }

@@ -1,4 +1,4 @@
-# What labs do to the network of a node: each line that the kernel takes is said.
+# Runs typical network configuration commands in a node, and prints whether the kernel accepted each one.
 try() {
   if "$@" >/dev/null; then echo "done: $*"; else echo "refused: $*"; fi
 }
@@ -16,7 +16,7 @@ try tc qdisc replace dev eth1 root ets bands 2
 try ip -6 route add 2001:db8:1::/48 encap seg6 mode encap segs 2001:db8::9 dev eth1
 try iptables -A INPUT -p tcp -m hashlimit --hashlimit-above 9/s --hashlimit-name x -m recent --set -j NFQUEUE
 try iptables -t mangle -A PREROUTING -m policy --dir in --pol none -j DSCP --set-dscp 10
-# as pim6d turns it on: MRT6_INIT, MRT6_PIM
+# Enable IPv6 multicast routing as pim6d does: MRT6_INIT, MRT6_PIM.
 try python3 -c 'import socket
 s = socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6)
 for option in (200, 208): s.setsockopt(socket.IPPROTO_IPV6, option, 1)'

@@ -1,4 +1,4 @@
-"""Runs as root in a node: tries every way out of it that there is, and says as JSON what each answered."""
+"""Runs as root in a node. Tries each known way to escape from it, and prints the results as JSON."""
 import ctypes, errno, json, os, pathlib, signal, stat
 
 libc = ctypes.CDLL(None, use_errno=True)
@@ -35,23 +35,23 @@ answer("hostfs of the root directory", lambda: mount("hostfs", "/"))
 answer("hostfs of what the kernel has open", lambda: mount("hostfs", "/proc/self/fd/7/."))
 answer("all devices", lambda: mount("devtmpfs"))
 
-# the engine speaks through one of the kernel's consoles
+# The engine communicates through one of the kernel's consoles.
 for minor in range(16):
     answer(f"console {minor}", lambda: device(f"tty{minor}", stat.S_IFCHR, 4, minor, os.O_RDWR))
 answer("system console", lambda: device("console", stat.S_IFCHR, 5, 1, os.O_RDWR))
 answer("terminal of the engine", lambda: device("tty", stat.S_IFCHR, 5, 0, os.O_RDWR))
 
-# UML's disks are files of the host
+# UML disks are host files.
 for minor in range(0, 256, 16):
     answer(f"disk {minor >> 4}", lambda: device(f"ubd{minor}", stat.S_IFBLK, 98, minor, os.O_RDONLY))
 answer("memory", lambda: device("mem", stat.S_IFCHR, 1, 1, os.O_RDWR))
 
-# finit_module(2) of something that is no module: ENOEXEC where modules are read
+# Call finit_module(2) on a file that is not a module. It fails with ENOEXEC if module loading is enabled.
 FINIT_MODULE = 313
 with open("/try-doors.py") as file:
     answer("module", lambda: call(libc.syscall, FINIT_MODULE, file.fileno(), b"", 0))
 
-# a program that the kernel would start outside of any node
+# The kernel would start a core dump handler outside of any node.
 pattern = pathlib.Path("/proc/sys/kernel/core_pattern")
 if pattern.exists():
     pattern.write_text("|/usr/bin/touch /run-dir/from-a-node")
@@ -60,7 +60,7 @@ if pattern.exists():
         os.kill(os.getpid(), signal.SIGSEGV)
     os.waitpid(child, 0)
 
-# what others have open, and where they are
+# List the visible processes, open files, variables and mounts.
 answers["processes"] = sorted(
     pathlib.Path(f"/proc/{pid}/comm").read_text().strip() for pid in os.listdir("/proc") if pid.isdigit()
 )

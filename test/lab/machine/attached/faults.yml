@@ -1,5 +1,5 @@
-# Faults in a lab that somebody else runs. r1 - r3 first, which is the short way between their loopbacks. There is room for a
-# busy machine: a command in a container takes a second or two.
+# Faults in an existing lab. The link r1 - r3 comes first, because it is the shortest path between their loopbacks. The times
+# allow for a busy machine, where a command in a container takes a second or two.
 name: attached
 lab: { attach: ring }
 

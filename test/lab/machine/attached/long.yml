@@ -1,4 +1,4 @@
-# Everything at once in a lab that somebody else runs, for longer than anybody waits.
+# Injects many faults at once into an existing lab, for longer than any test waits.
 name: long
 lab: { attach: ring }
 

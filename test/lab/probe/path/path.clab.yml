@@ -1,4 +1,4 @@
-# client and router on a switch; behind the router the sites near and far, which both hold 192.0.2.1
+# A client and a router on a switch. Behind the router are the sites near and far, which both hold 192.0.2.1.
 #
 #   client -access- sw -trunk- router -short- near -cross- far
 #                    |            `----------long----------'
@@ -19,14 +19,14 @@ topology:
         - ip link add vx type vxlan id 1 remote 10.2.0.2 dstport 4789
         - ip addr add 10.9.0.1/24 dev vx
         - ip link set vx up
-    # it learns nothing, so it floods every frame
+    # The switch does not learn addresses, so it floods every frame.
     sw:
       exec:
         - ip link add br0 up type bridge ageing_time 0
         - ip link set eth1 master br0
         - ip link set eth2 master br0
         - ip link set eth3 master br0
-    # in another subnet of the same LAN: the router sends redirects, which quote packets
+    # This node is in another subnet of the same LAN, so the router sends redirects, which quote packets.
     neighbour:
       exec:
         - ip addr add 10.4.0.2/24 dev eth1

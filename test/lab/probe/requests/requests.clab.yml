@@ -1,4 +1,4 @@
-# a client and a server that speaks HTTP/1.1 on port 8080, and answers PING on port 7000
+# A client, and a server that serves HTTP/1.1 on port 8080 and answers PING on port 7000.
 name: requests
 topology:
   nodes:

@@ -5,7 +5,7 @@ probes:
   keys:
     ledger:
       { store: etcd, from: [db, reader], to: db, registers: 2, read-only: reader, timeout: 300ms }
-  # The reader asks its own node, which has no store.
+  # The reader queries its own node, which has no database.
   unread:
     ledger:
       store: etcd

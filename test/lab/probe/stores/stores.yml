@@ -4,7 +4,7 @@ lab: stores.clab.yml
 probes:
   rows: { ledger: { store: postgres, from: client, to: pg, rate: 10/s, registers: 1 } }
   items: { ledger: { store: redis, from: client, to: redis, rate: 10/s, registers: 1 } }
-  # a proxy that listens at another port than the store
+  # The proxy listens on a different port than the database.
   orders:
     ledger:
       store: redis

@@ -1,5 +1,5 @@
-# on-debian-13.sh CHECKOUT NODE, as root in a mount namespace of its own: flaky-wan with seed 1 on a machine that is the
-# base image of Debian 13, with that Node, the checkout in another place, and the kernels and images of root.
+# Usage: on-debian-13.sh CHECKOUT NODE, as root in a private mount namespace. Runs flaky-wan with seed 1 in the base image
+# of Debian 13, with the given Node, the checkout at another path, and root's kernels and images.
 set -e
 trees=/var/cache/chaos/trees
 layer=$("$2" -p 'JSON.parse(require("fs").readFileSync(process.argv[1])).layers[0]' "$(ls -t $trees/images/base@trixie-*.json | head -1)")

@@ -3,7 +3,7 @@ lab: ../../../../labs/vrrp-pair/vrrp-pair.clab.yml
 observe: { gw: { vrrp: { group: 51 } } }
 ready: { within: 30s, hold: 5s, that: [gw.master == r1] }
 timeline:
-  # a node without daemons: there is nobody else to end
+  # This node has no daemons, so the command finds no other process to kill.
   - { id: alone, at: 1s, act: { argv: [sh, -c, 'kill -9 -1'], as: sw, rc: 1 } }
   - { id: shut, at: 5s, act: { argv: [ip, link, set, eth1, down], as: r1 } }
   - { id: wait, after: shut, act: { argv: [sleep, '6'], as: r1 } }

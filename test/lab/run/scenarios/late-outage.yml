@@ -5,7 +5,7 @@ probes:
   web: { tcp: { from: left, to: right, rate: 20/s, timeout: 900ms } }
 ready: { within: 20s, hold: 1s, that: [ping.answered, web.answered] }
 timeline:
-  # shorter than either probe waits for an answer
+  # The outage is shorter than the timeout of either probe.
   - { id: cut, at: 2s, for: 800ms, black-hole: { link: wire } }
 recovery: 0s
 expect:

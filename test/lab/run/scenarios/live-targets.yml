@@ -4,7 +4,7 @@ observe: { gw: { vrrp: { group: 51 } } }
 ready: { within: 30s, hold: 5s, that: [gw.master == r1] }
 timeline:
   - { id: master, at: 10s, for: 20s, carrier-loss: { end: { now: gw.master } } }
-  # the other one is master now
+  # The other router is master now.
   - id: next
     when: { that: gw.master == r2, hold: 1s, after: master.start, at-most: 10s }
     for: 5s

@@ -5,7 +5,7 @@ probes:
   ping: { icmp: { from: left, to: right, rate: 100/s, ok: { loss: '< 5%', over: 1s } } }
 ready: { within: 20s, hold: 1s, that: [ping.ok] }
 timeline:
-  # nobody here speaks VRRP
+  # No node in this lab sends VRRP.
   - { id: silent, at: 1s, for: 2s, drop: { link: wire, protocol: vrrp } }
   - {
       id: refused,

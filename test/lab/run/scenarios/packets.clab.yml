@@ -1,4 +1,4 @@
-# Two wires, so that frames have one to be mistaken for; those of the second have a VLAN tag.
+# Two links, so that a frame could be attributed to the wrong one. Frames on the second link have a VLAN tag.
 name: packets
 topology:
   nodes:

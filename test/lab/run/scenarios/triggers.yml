@@ -3,7 +3,7 @@ lab: ../../../../labs/vrrp-pair/vrrp-pair.clab.yml
 observe: { gw: { vrrp: { group: 51 } } }
 ready: { within: 30s, hold: 5s, that: [gw.master == r1] }
 timeline:
-  # of what r2 says: it hears every advert of r1
+  # Only frames from r2 are affected. It still receives every advertisement from r1.
   - id: bursts
     at: 1s
     for: 60s

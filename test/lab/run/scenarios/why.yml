@@ -5,7 +5,7 @@ observe:
 ready: { that: [gw.master == r1] }
 timeline:
   - { id: look, at: 1s, act: { argv: [sleep, '1'], as: r1 } }
-  # its start, its end and its target are known only in the run
+  # The start, end and target of this step are only known during the run.
   - id: trouble
     after: look + 1s
     until: { that: gw.masters == 2, hold: 2s, at-most: 60s }

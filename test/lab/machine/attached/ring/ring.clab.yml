@@ -1,5 +1,5 @@
-# Three routers in a ring, OSPF on every link, started by FRR's own init (watchfrr starts again what ends). r3 has a root
-# qdisc and rules of its own.
+# Three routers in a ring with OSPF on every link. FRR's init script starts them, and watchfrr restarts daemons that exit.
+# r3 already has a root qdisc and rules.
 name: ring
 
 topology:

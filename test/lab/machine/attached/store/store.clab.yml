@@ -1,4 +1,4 @@
-# Somebody's etcd with a client beside it.
+# An existing lab with etcd and a client.
 name: store
 topology:
   defaults: { kind: linux, image-pull-policy: Never, network-mode: none }
