@@ -40,7 +40,7 @@ describe('convergence in report.html', () => {
     assert.ok(Math.abs(detected.width / whole.width - 3 / 4) < 0.02);
   });
 
-  it('shows what daemons said as text, and every node when asked', async () => {
+  it('shows daemon messages as text, and all nodes on request', async () => {
     await first.locator('summary').first().click();
     assert.ok((await first.innerText()).includes(`3000.000 ms, r1: ${MARKUP}`));
     assert.equal(await first.locator('.of-node').count(), 1);
@@ -58,7 +58,7 @@ describe('convergence in report.html', () => {
     assert.ok((await page.evaluate('window.scrollY')) > 0);
   });
 
-  it('is accessible, and no wider than a phone', async () => {
+  it('is accessible and fits the width of a phone', async () => {
     await page.setViewportSize({ width: 375, height: 800 });
     await page.evaluate(axe);
     assert.deepEqual((await page.evaluate('axe.run(".convergence")')).violations, []);

@@ -122,7 +122,7 @@ describe('index.html in a browser', function () {
     ['odd.html', 400, 'light', ''],
     ['large.html', 1920, 'light', ''],
   ]) {
-    it(`${name}${hash}, ${scheme}, ${String(width)} px: no axe violation, no trouble, nothing wider than the page`, async () => {
+    it(`has no axe violations, errors or overflow: ${name}${hash}, ${scheme}, ${String(width)} px`, async () => {
       const { page, troubles } = await open(name, { width, scheme, hash });
       // through the debugger: the page's own policy lets no other script in
       const { violations } = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
@@ -136,7 +136,7 @@ describe('index.html in a browser', function () {
 
   const rowNames = (page) => page.locator('.board-row h3').allInnerTexts();
 
-  it('says first what is new, and has what fails above the rest', async () => {
+  it('shows new failures first, and lists failing scenarios at the top', async () => {
     const { page } = await open('usual.html');
     assert.equal(
       await page.locator('h1').innerText(),
@@ -159,7 +159,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('keeps its filters in the address: back, forward, and a link that shows the same', async () => {
+  it('keeps its filters in the URL for back, forward and reload', async () => {
     const { page } = await open('usual.html');
     await page.getByRole('combobox', { name: 'Scenario' }).selectOption('flaky-wan');
     await page.waitForSelector('#measures');
@@ -181,7 +181,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('finds words of answers while they are typed, without a step for each letter', async () => {
+  it('searches while typing, without a history entry per letter', async () => {
     const { page } = await open('usual.html');
     const before = await page.evaluate('history.length');
     await page.getByRole('searchbox').pressSequentially('acknowledged orders');
@@ -192,7 +192,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('marks another level, and says what was new then', async () => {
+  it('marks a step change and names the inputs that changed with it', async () => {
     const { page } = await open('usual.html');
     const moved = page.locator('section:has(#moved) .measure');
     await moved.first().waitFor();
@@ -200,7 +200,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('goes by arrow keys from night to night and row to row, and opens what is there', async () => {
+  it('moves between batches and rows with the arrow keys, and opens a cell with Enter', async () => {
     const { page } = await open('usual.html');
     const at = () => page.evaluate('document.activeElement.getAttribute("aria-label")');
     await page.locator('.board-row').first().locator('a.cell[tabindex="0"]').focus();
@@ -215,7 +215,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('links each run to its report, whatever its directory is called', async () => {
+  it('links each run to its report, even with special characters in the directory name', async () => {
     const { page } = await open('odd.html');
     const links = page.locator('.runs tbody th a');
     assert.equal(await links.count(), 1);
@@ -225,7 +225,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('draws what is seen, of ten thousand runs', async () => {
+  it('renders only the first rows of ten thousand runs', async () => {
     const { page } = await open('large.html');
     assert.ok((await page.locator('.runs tbody tr').count()) <= 40);
     assert.ok((await page.locator('*').count()) < 4000);
@@ -234,7 +234,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('draws each trend on a labelled y axis, with a legend', async () => {
+  it('draws each trend on a labeled y axis, with a legend', async () => {
     const { page } = await open('usual.html', { hash: '#scenario=flaky-wan' });
     const measure = page.locator('.measure', { hasText: 'dual-master[deaf]' });
     const labels = measure.locator('.y-axis span');
@@ -283,7 +283,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('folds the summaries of further seeds', async () => {
+  it('collapses the summaries of further seeds', async () => {
     const { page } = await open('usual.html', { hash: '#scenario=flaky-wan&last=1' });
     const row = page.locator('.runs tbody tr');
     assert.equal((await row.innerText()).match(/Both firewalls/g).length, 1);
@@ -321,7 +321,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('says the newest runs without any script', async () => {
+  it('lists the newest runs without JavaScript', async () => {
     const context = await browser.newContext({ javaScriptEnabled: false });
     const page = await context.newPage();
     await page.goto(`file://${join(directory, 'usual.html')}`);

@@ -14,7 +14,7 @@ import { startChromium } from './chromium.ts';
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const position = { file: '', line: 1, column: 1 };
 
-describe('the network in report.html', function () {
+describe('the topology in report.html', function () {
   this.timeout(120_000);
   let browser: Browser;
   let directory: string;
@@ -59,14 +59,14 @@ describe('the network in report.html', function () {
   const words = (page: Page): Promise<string[]> => page.locator('.net-words li').allInnerTexts();
   const at = (page: Page): Promise<string> => page.locator('.net-moment b').innerText();
 
-  it('begins with a moment that is worth a look, and says which', async () => {
+  it('starts at an interesting time and says why', async () => {
     const page = await open('small.html');
     assert.match(await page.locator('.net-moment').innerText(), /^at 15 s, during step “cut”$/);
     assert.deepEqual(await words(page), ['dci: cut, from sw-a to sw-b (step cut)', 'fw-a: master']);
     await page.context().close();
   });
 
-  it('goes from change to change, by buttons and keys, and shows what holds then', async () => {
+  it('steps between changes with buttons and keys, and shows the state at each', async () => {
     const page = await open('small.html');
     await page.getByRole('button', { name: 'Next change' }).click();
     assert.equal(await at(page), '20 s');
@@ -93,7 +93,7 @@ describe('the network in report.html', function () {
   });
 
   for (const motion of ['reduce', 'no-preference'] as const) {
-    it(`plays to the end, and stops where it is told to (motion: ${motion})`, async () => {
+    it(`plays to the end and can be paused (motion: ${motion})`, async () => {
       const page = await open('small.html', motion);
       await page.getByLabel('Speed').selectOption('fast');
       await page.getByRole('button', { name: 'Play' }).click();
@@ -110,7 +110,7 @@ describe('the network in report.html', function () {
     });
   }
 
-  it('shows what a link suffers among hundreds of nodes', async () => {
+  it('shows a link fault among hundreds of nodes', async () => {
     const page = await open('large.html');
     assert.equal(await page.locator('.net.large .dot:not([class*=look])').count(), 309);
     await page.getByRole('slider').fill('0');

@@ -98,7 +98,7 @@ describe('the layout of report.html', function () {
     assert.equal(new URL(page.url()).hash, '#t=213s');
   });
 
-  it('opens the section that the URL names, and scrolls to it', async () => {
+  it('opens the section in the URL fragment, and scrolls to it', async () => {
     await open('failing.html', { hash: '#measures' });
     await waitUntil(
       page,

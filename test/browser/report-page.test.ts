@@ -101,7 +101,7 @@ describe('report.html in a browser', function () {
       for (const width of [375, 1440]) {
         // the odd ones: once narrow, once wide
         if (name !== 'usual.html' && (scheme === 'light') === (width === 1440)) continue;
-        it(`${name}, ${scheme}, ${String(width)} px: no axe violation, no trouble, nothing wider than the page`, async () => {
+        it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
           const { page, troubles } = await open(name, { width, scheme });
           await page.evaluate(OPEN_SECTIONS);
           // through the debugger: the page's own policy lets no other script in
@@ -120,7 +120,7 @@ describe('report.html in a browser', function () {
     }
   }
 
-  it('says the verdict, and shows the failing check first', async () => {
+  it('shows the result, with the failed check first', async () => {
     const { page } = await open('usual.html');
     assert.match(
       await page.locator('.answer').innerText(),
@@ -148,7 +148,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('zooms by dragging and shows the whole run again by a button', async () => {
+  it('zooms by dragging, and shows the whole run again with a button', async () => {
     const { page } = await open('usual.html');
     const ticks = (): Promise<string[]> => page.locator('.tl-axis text').allTextContents();
     const before = await ticks();
@@ -165,7 +165,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('is worked by the keyboard alone: slider, zoom, details, search', async () => {
+  it('supports the slider, zoom, details and search with the keyboard alone', async () => {
     const { page } = await open('usual.html');
     await page.getByRole('slider').focus();
     await page.keyboard.press('ArrowRight');
@@ -182,7 +182,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('reaches every control by Tab', async () => {
+  it('reaches every control with Tab', async () => {
     const { page } = await open('usual.html');
     await page.evaluate(OPEN_SECTIONS);
     const all = await page.evaluate(
@@ -211,7 +211,7 @@ describe('report.html in a browser', function () {
 
   const hashOf = (page: Page): string => new URL(page.url()).hash;
 
-  it('shows the events around an episode that is clicked, and the way back from each', async () => {
+  it('shows the events around a clicked episode, and links each event to the timeline', async () => {
     const { page } = await open('usual.html');
     // two masters from 212.939 s to 214.33 s
     await page.mouse.click(...(await placeOf(page, 'lane gw.masters', 213_500)));
@@ -233,7 +233,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('shows what a frame, a step and a second of loss were', async () => {
+  it('describes a clicked frame, step and second of loss', async () => {
     const { page } = await open('usual.html');
     const said = page.locator('.log tr.here');
     await page.mouse.click(...(await placeOf(page, 'track vrrp, sw-a to sw-b', 30_310)));
@@ -249,7 +249,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('goes through the moments that were looked at by back and forward', async () => {
+  it('steps through the picked times with back and forward', async () => {
     const { page } = await open('usual.html');
     const when = page.locator('.check.fail .when button');
     await when.nth(0).click();
@@ -271,7 +271,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('opens at the moment of a link, and says so when this run has no such moment', async () => {
+  it('opens at the time in a link, and warns if that time is not in the run', async () => {
     const { page } = await open('usual.html#t=213s&from=200s&to=230s');
     assert.match(await page.locator('#log').innerText(), /around 213 s/);
     assert.equal(await page.locator('.events.open').isVisible(), true);
@@ -291,7 +291,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('copies a link to the moment', async () => {
+  it('copies a link to the current time', async () => {
     const { page } = await open('usual.html#t=213s');
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await page.keyboard.press('c');
@@ -300,7 +300,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('has keys for violations, zoom, the cursor and the events, and takes none from who types', async () => {
+  it('has shortcuts for violations, zoom, the cursor and events, except while typing', async () => {
     const { page, troubles } = await open('usual.html');
     await page.keyboard.press('n');
     const title = page.locator('#log');
@@ -348,7 +348,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('shows what daemons said at that moment, as text, and by node', async () => {
+  it('shows the daemon logs at that time as text, and filters them by node', async () => {
     const { page, troubles } = await open('daemons.html#t=31.94s');
     const said = page.locator('.log tr.daemon');
     assert.equal(await said.count(), 2);
@@ -363,7 +363,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('fits a page of paper', async () => {
+  it('fits the width of a printed page', async () => {
     const { page } = await open('usual.html#t=213s');
     // A4 without its margins
     await page.setViewportSize({ width: 688, height: 1000 });

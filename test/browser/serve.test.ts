@@ -36,7 +36,7 @@ describe('chaos serve in a browser', function () {
   const textOf = async (page: Page, selector: string): Promise<string> =>
     (await page.locator(selector).first().innerText()).replaceAll(/\s+/gu, ' ');
 
-  it('follows a run from its start to its report, and leaves alone where its viewer is', async () => {
+  it('follows a run from its start to its report without disturbing the view', async () => {
     const page = await (
       await browser.newContext({ viewport: { width: 1280, height: 700 } })
     ).newPage();
@@ -126,7 +126,7 @@ describe('chaos serve in a browser', function () {
     await page.context().close();
   });
 
-  it('lets a page of a run directory see nothing but itself', async () => {
+  it('isolates a stored page from the rest of the server', async () => {
     const page = await browser.newPage();
     await page.goto(new URL(`old/report.html${serving.url.search}`, serving.url).href);
     await page.waitForSelector('.tl-axis');

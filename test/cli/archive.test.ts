@@ -17,7 +17,7 @@ done`;
   return JSON.parse(stdout).checks.find(({ name }) => name === "Debian's archive");
 }
 
-describe("Debian's archive, as the doctor sees it", () => {
+describe('the Debian archive check of chaos doctor', () => {
   const ofMachine = '/usr/share/keyrings';
 
   before(function () {
@@ -25,12 +25,12 @@ describe("Debian's archive, as the doctor sees it", () => {
     if (spawnSync('unshare', [...user, '--mount', 'true']).status !== 0) this.skip();
   });
 
-  it('is known on a machine that has none of its keys: they come with chaos', () => {
+  it('passes without Debian keys on the host, because chaos bundles them', () => {
     const { ok, detail } = archiveWithout(ofMachine);
     assert(ok, detail);
   });
 
-  it('is not where it signs with keys that nobody here has', () => {
+  it('fails if the signing keys are not available', () => {
     const { ok, detail } = archiveWithout(ofMachine, `${dist}/host/debian-archive.gpg`);
     assert(!ok);
     assert.match(detail, /(?:NO_PUBKEY|no keyring is specified).*upgrade chaos/);

@@ -129,7 +129,7 @@ describe('a bad scenario or lab file', () => {
   const directory = scratch();
 
   for (const { file, from, to, at, says, near } of cases) {
-    it(`is refused at its place: ${JSON.stringify(to)}`, async () => {
+    it(`is rejected with its position: ${JSON.stringify(to)}`, async () => {
       await command(['init'], directory.path());
       const path = join(directory.path(), file);
       const source = readFileSync(path, 'utf8');
@@ -145,14 +145,14 @@ describe('a bad scenario or lab file', () => {
       assert.equal(stdout, '');
       const place = `${file}:${positionOf(at, wrong)}: `;
       const line = stderr.split('\n').find((one) => one.startsWith(place));
-      assert(line !== undefined, `nothing at ${place}in\n${stderr}`);
+      assert(line !== undefined, `no error at ${place}in\n${stderr}`);
       assert.match(line, says);
       if (near !== undefined) assert.match(stderr, new RegExp(`did you mean: ${near}\\?`));
       assert.doesNotMatch(stderr, /\n {4}at |internal error/);
     });
   }
 
-  it('does not keep another file from being checked', async () => {
+  it('does not prevent other files from being checked', async () => {
     await command(['init'], directory.path());
     writeFileSync(join(directory.path(), 'bad.yml'), 'name: bad\n');
     const { code, stdout, stderr } = await command(
@@ -164,7 +164,7 @@ describe('a bad scenario or lab file', () => {
     assert.match(stderr, /^bad\.yml:1:1: 'lab' is missing/m);
   });
 
-  it('that is an alias bomb is refused at once', async () => {
+  it('is rejected immediately if it is an alias bomb', async () => {
     const levels = Array.from({ length: 9 }, (_, i) =>
       i === 0
         ? 'a0: &a0 [x, x, x, x, x, x, x, x, x, x]'
@@ -176,7 +176,7 @@ describe('a bad scenario or lab file', () => {
     assert.match(stderr, /^bomb\.yml:\d+:\d+: /m);
   });
 
-  it('that asks for what is not yet executable is 69, not 64, and names it', async () => {
+  it('exits with 69 instead of 64 for an unsupported feature, and names it', async () => {
     await command(['init'], directory.path());
     const path = join(directory.path(), SCENARIO);
     const source = readFileSync(path, 'utf8');

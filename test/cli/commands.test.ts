@@ -29,14 +29,14 @@ describe('chaos', () => {
     for (const { name } of commands) assert.match(stdout, new RegExp(`^  ${name} `, 'm'));
   });
 
-  it('without a command says what there is, and that this was no command', () => {
+  it('prints the usage and exits with 64 without a command', () => {
     const { code, stdout, stderr } = chaos([]);
     assert.equal(code, 64);
     assert.equal(stdout, '');
     assert.match(stderr, /Usage: chaos COMMAND/);
   });
 
-  it('run makes no directory when it is refused', () => {
+  it('run creates no directory if it is rejected', () => {
     const scenario = new URL('../../labs/two-nodes/two-nodes.clab.yml', import.meta.url).pathname;
     const file = join(directory.path(), 'a.yml');
     const text = `name: a
@@ -53,7 +53,7 @@ recovery: 1s
     assert.equal(existsSync(join(directory.path(), 'reports')), false);
   });
 
-  it('cleanup leaves directories alone that others make at that moment', () => {
+  it('cleanup does not remove a directory that another process has just created', () => {
     const others = join(directory.path(), 'chaos-a1B2c3');
     mkdirSync(others);
     const env = { TMPDIR: directory.path(), XDG_RUNTIME_DIR: directory.path() };
@@ -65,7 +65,7 @@ recovery: 1s
     const leaves =
       'commands' in entry ? entry.commands.map((leaf) => [entry.name, leaf.name]) : [[entry.name]];
     for (const path of leaves) {
-      it(`${path.join(' ')} --help says how it is used`, async () => {
+      it(`${path.join(' ')} --help prints the usage`, async () => {
         const { code, stdout, stderr } = await command([...path, '--help']);
         assert.equal(stderr, '');
         assert.equal(code, 0);
@@ -129,7 +129,7 @@ recovery: 1s
     });
   }
 
-  it('list faults is the registry, and each has a JSON Schema of its parameters', async () => {
+  it('list faults matches the registry, with a JSON Schema for each fault', async () => {
     const items = JSON.parse((await command(['list', 'faults', '--json'])).stdout) as {
       name: string;
       parameters: object;
@@ -142,7 +142,7 @@ recovery: 1s
       new Ajv2020({ strict: false, validateFormats: false }).compile(parameters);
   });
 
-  it('takes the lab of a scenario from where the scenario is, or from an absolute path', async () => {
+  it('resolves the lab path relative to the scenario, or as an absolute path', async () => {
     await command(['init'], directory.path());
     const scenario = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const absolute = `lab: ${join(directory.path(), 'two-nodes.clab.yml')}`;
@@ -171,7 +171,7 @@ recovery: 1s
     assert(signals.some(({ name, type }) => name === 'ping.ok' && type === 'boolean'));
   });
 
-  it('validate and plan take a lab as run does with the same driver', async () => {
+  it('validate and plan accept the same labs as run with the same driver', async () => {
     assert.equal((await command(['init'], directory.path())).code, 0);
     const lab = join(directory.path(), 'two-nodes.clab.yml');
     const text = readFileSync(lab, 'utf8');
@@ -220,7 +220,7 @@ recovery: 1s
     assert.equal((JSON.parse(await graph('json')) as { name: string }).name, 'two-nodes');
   });
 
-  it('completion for bash is a script that bash takes and that completes', async () => {
+  it('completion for bash prints a working script', async () => {
     const { stdout } = await command(['completion', 'bash']);
     const test = `${stdout}
 COMP_WORDS=(chaos run x.yml --ker) COMP_CWORD=3; _chaos; echo "\${COMPREPLY[*]}"
@@ -240,7 +240,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     }
   });
 
-  it('says an error that nobody foresaw in one line, exits 70, and keeps the details', () => {
+  it('reports an unexpected error in one line, exits with 70, and saves the details', () => {
     // something that was started fails after the command has said its answer
     const bug = `data:text/javascript,
       const { write } = process.stdout;
@@ -263,7 +263,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     assert.match(run({ CHAOS_DEBUG: '1' }).stderr, /Error: boom\n {4}at /);
   });
 
-  it('says that its working directory is gone, and that its output is not whole', () => {
+  it('reports a removed working directory and incomplete output', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     const sh = (script: string) =>
       spawnSync('sh', ['-c', script, 'sh', process.execPath, main], { encoding: 'utf8' });
@@ -280,7 +280,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     assert.equal(chaos(['help', 'nosuch']).code, 64);
   });
 
-  it('is never a success where too few files can be opened', () => {
+  it('fails with a hint if the open file limit is too low', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     const scenario = new URL('../../scenarios/two-nodes.yml', import.meta.url).pathname;
     // by node itself, each version so many
@@ -289,7 +289,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     for (const more of [4, 8, 10, 14, 18, 22, 34, 54]) {
       const command = `ulimit -n ${open + more}; exec "$0" "$1" validate "$2"`;
       const { status, stderr } = bash(command, [process.execPath, main, scenario]);
-      assert.equal(status, 69, `${open} files and ${more}`);
+      assert.equal(status, 69, `${open} open files and ${more} more allowed`);
       assert.match(
         stderr,
         /^chaos: .*too many (?:open files|files are open).*\n {2}hint: .*ulimit -n 4096/,
@@ -297,7 +297,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     }
   });
 
-  it('ends as by a hang-up when its terminal is gone, without a crash of node', () => {
+  it('exits with SIGHUP instead of crashing when its terminal is gone', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     // whoever holds the terminal is killed; the shell in it stays, and writes how the command ended. Some shells also
     // say it where the command's errors go, hence a process of its own for the redirection
@@ -310,7 +310,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     assert.equal(stdout, '129\n');
   });
 
-  it('survives a reader that leaves early', () => {
+  it('survives a pipe reader that exits early', () => {
     const script = `${process.execPath} dist/cli/main.js list faults --json | head -c 1; echo " \${PIPESTATUS[0]}"`;
     const { stdout, stderr } = bash(script, [], new URL('../..', import.meta.url));
     assert.equal(stdout, '[ 0\n');

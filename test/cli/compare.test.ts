@@ -57,7 +57,7 @@ describe('chaos compare, gate and metrics', () => {
   after(() => rmSync(directory, { recursive: true }));
   const chaos = (...argv) => command(argv, directory);
 
-  it('compare the last night with the one before', async () => {
+  it('compare uses the last two batches by default', async () => {
     const { code, stdout } = await chaos('compare', 'reports');
     assert.equal(code, 0);
     assert.match(stdout, /^1 regression in 1 scenario/);
@@ -74,7 +74,7 @@ describe('chaos compare, gate and metrics', () => {
     );
   });
 
-  it('write a page without a script, with links to the reports, in which names stay text', async () => {
+  it('compare writes a page without scripts, with report links and escaped names', async () => {
     const { stderr } = await chaos('compare', 'reports', '--html', 'pages/moved.html');
     assert.match(stderr, /pages\/moved.html/);
     const page = readFileSync(join(directory, 'pages/moved.html'), 'utf8');
@@ -101,14 +101,14 @@ describe('chaos compare, gate and metrics', () => {
     ],
   ];
   for (const [name, argv, code, text] of gates) {
-    it(`gate ends with ${code} for ${name}`, async () => {
+    it(`gate exits with ${code} for ${name}`, async () => {
       const ended = await chaos('gate', ...argv);
       assert.equal(ended.code, code, ended.stderr);
       assert.match(ended.stdout, text);
     });
   }
 
-  describe('after two good nights', () => {
+  describe('after two good batches', () => {
     let project = '';
     const inProject = (...argv) => command(argv, project);
     const gate = () => inProject('gate', 'reports@last', '--baseline', 'reports@earlier');
@@ -119,7 +119,7 @@ describe('chaos compare, gate and metrics', () => {
       assert.equal((await gate()).code, 0);
     });
 
-    it('gate is unknown when the only scenario of the last night could not run', async () => {
+    it('gate is unknown when the only scenario of the last batch could not run', async () => {
       writeFileSync(join(project, 'x.yml'), 'name: flaky-wan\nlab: gone.clab.yml\ntimeline: []\n');
       assert.equal((await inProject('run', 'x.yml')).code, 64);
       const { code, stdout } = await gate();
@@ -159,14 +159,14 @@ describe('chaos compare, gate and metrics', () => {
     [['compare', 'short'], /short has only one batch[^]*less than an hour apart/],
   ];
   for (const [argv, text] of refused) {
-    it(`refuse ${argv.join(' ')}`, async () => {
+    it(`rejects ${argv.join(' ')}`, async () => {
       const { code, stderr } = await chaos(...argv);
       assert.equal(code, 64);
       assert.match(stderr, text);
     });
   }
 
-  it('metrics writes a file at once, or to standard output', async () => {
+  it('metrics writes to a file or to standard output', async () => {
     const { stdout } = await chaos('metrics', 'reports');
     assert.match(stdout, /^chaos_measure_seconds\{.*statistic="mean"\} 9.55$/m);
     await chaos('metrics', 'reports', '--out', 'chaos.prom');

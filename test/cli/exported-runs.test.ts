@@ -56,7 +56,7 @@ describe('commands that are given an exported run', () => {
     });
   }
 
-  it('the next replay removes what a killed replay has unpacked', () => {
+  it('the next replay removes the files that a killed replay unpacked', () => {
     mkdirSync(join(archives(), 'killed', 'chaos-archive'), { recursive: true });
     writeFileSync(join(archives(), 'killed.lock'), '');
     assert.match(withState(['cleanup', '--dry-run']).stdout, /would remove .*archives\/killed\n/);

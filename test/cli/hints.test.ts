@@ -108,7 +108,7 @@ describe('hints for new users', () => {
     assert.equal(code, 0, stderr);
   });
 
-  it('says that a run does not exist, or that a file is not a run directory', async () => {
+  it('reports that a run does not exist, or that a file is not a run directory', async () => {
     assert.match(
       await errorOf('replay', 'missing.tar.gz', '--trust'),
       /missing\.tar\.gz does not exist/,
@@ -124,13 +124,13 @@ describe('hints for new users', () => {
     assert.match(await errorOf('run', 'mesh.yml'), /^mesh\.yml:1:1: this is a Kubernetes manifest/);
   });
 
-  it('does not take a scenario with a stray services key for a Compose file', async () => {
+  it('does not mistake a scenario with a stray services key for a Compose file', async () => {
     await initWith('two-nodes.yml', 'probes:', 'services: { a: {} }\nprobes:');
     assert.match(await errorOf('validate', 'two-nodes.yml'), /unknown key 'services'/);
   });
 
   for (const verb of ['plan', 'validate', 'list signals', 'lab graph']) {
-    it(`chaos ${verb} says once that it uses a bundled scenario`, async () => {
+    it(`chaos ${verb} prints one notice that it uses a bundled scenario`, async () => {
       const { code, stderr } = await command(
         [...verb.split(' '), 'two-nodes.yml'],
         directory.path(),

@@ -68,7 +68,7 @@ describe('chaos init', () => {
     assert.equal(readFileSync(at('chaos.schema.json'), 'utf8'), (await command(['schema'])).stdout);
   });
 
-  it('keeps an existing schema and says how to update it', async () => {
+  it('keeps an existing schema and explains how to update it', async () => {
     writeFileSync(at('chaos.schema.json'), '{}');
     const { code, stderr } = await init();
     assert.equal(code, 0);
@@ -76,7 +76,7 @@ describe('chaos init', () => {
     assert.equal(readFileSync(at('chaos.schema.json'), 'utf8'), '{}');
   });
 
-  it('makes the copy the scenario that its name selects', async () => {
+  it('selects the copy when the scenario is named afterwards', async () => {
     await init('scenarios/vrrp-loss.yml');
     for (const name of ['vrrp-loss', 'vrrp-loss.yml']) {
       assert.equal(
@@ -114,7 +114,7 @@ describe('chaos init', () => {
     });
   }
 
-  it('removes what it wrote if a later file cannot be written', async () => {
+  it('removes the files that it wrote if a later file cannot be written', async () => {
     writeFileSync(at('traces'), 'not a directory');
     assert.equal((await init('lte-drive')).code, 64);
     assert.deepEqual(contents(), ['traces']);
@@ -131,7 +131,7 @@ describe('chaos init', () => {
     assert.equal(statSync(at('start.sh')).mode & 0o777, 0o755);
   });
 
-  it('takes any other single argument as a directory', async () => {
+  it('treats any other single argument as a directory', async () => {
     mkdirSync(at('flaky-wan'));
     for (const name of ['scenarios', 'a/b', 'two-nodes', 'flaky-wan', './vrrp-loss', 'redis']) {
       assert.equal((await init(name)).code, 0, name);

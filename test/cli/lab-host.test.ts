@@ -18,7 +18,7 @@ describe('options for a lab host', () => {
     'run --on x.invalid': /missing argument FILE/,
     'report . --on x.invalid': /unknown option --on/,
   })) {
-    it(`are refused before any connection: ${words}`, async () => {
+    it(`rejects invalid options before connecting: ${words}`, async () => {
       const { code, stderr } = await command(words.split(' '), path());
       assert.equal(code, 64, stderr);
       assert.match(stderr, message);

@@ -38,7 +38,7 @@ describe('chaos serve', function () {
     rmSync(top, { recursive: true, force: true });
   });
 
-  it('shows all runs, and each with its report', async () => {
+  it('serves the dashboard and the report of each run', async () => {
     // whoever comes while the runs are read is told so
     await serving.read();
     const index = await serving.get('/');
@@ -51,7 +51,7 @@ describe('chaos serve', function () {
     assert.equal((await serving.get('/night/one')).headers.location, '/night/one/report.html');
   });
 
-  it('says with everything what a browser may do with it', async () => {
+  it('sends security headers with every response', async () => {
     for (const path of [
       '/',
       '/?live',
@@ -73,7 +73,7 @@ describe('chaos serve', function () {
     }
   });
 
-  it('sends nothing that is for the owner alone, or that lies elsewhere', async () => {
+  it('does not serve private files or files outside the directory', async () => {
     symlinkSync(join(top, 'secret'), join(runs, 'table-link.html'));
     symlinkSync(top, join(runs, 'out'));
     writeFileSync(join(top, 'report.html'), 'SECRET');
@@ -103,7 +103,7 @@ describe('chaos serve', function () {
     }
   });
 
-  it('only shows, and only to who means it', async () => {
+  it('allows only read methods, and rejects unknown host names', async () => {
     for (const method of ['POST', 'PUT', 'DELETE', 'OPTIONS']) {
       assert.equal((await serving.get('/', {}, method)).status, 405, method);
     }
@@ -121,7 +121,7 @@ describe('chaos serve', function () {
     assert.deepEqual([again.status, again.body], [304, '']);
   });
 
-  it('shows runs that have come since, to whoever looks', async () => {
+  it('shows runs that were added after it started', async () => {
     const state = async (): Promise<string> =>
       (JSON.parse((await serving.get('/?live')).body) as { version: string }).version;
     await serving.read();
@@ -132,14 +132,14 @@ describe('chaos serve', function () {
     assert.match((await serving.get('/?data')).body, /"new"/);
   });
 
-  it('answers many at once', async () => {
+  it('handles many concurrent requests', async () => {
     const asked = Array.from({ length: 100 }, (_, i) =>
       serving.get(i % 2 === 0 ? '/' : '/night/one/report.html'),
     );
     assert.deepEqual([...new Set((await Promise.all(asked)).map(({ status }) => status))], [200]);
   });
 
-  it('with a token shows nothing to who has none; the URL has it, then a cookie', async () => {
+  it('with --token, requires the token in the URL and then sets a cookie', async () => {
     const closed = await Serving.start(runs, '--token');
     try {
       const { searchParams, pathname } = closed.url;
@@ -186,7 +186,7 @@ describe('chaos serve', function () {
     }
   });
 
-  it('wants a token where other users of this machine may not read the runs', async () => {
+  it('requires a token if other local users cannot read the runs', async () => {
     chmodSync(runs, 0o700);
     const closed = await Serving.start(runs);
     chmodSync(runs, 0o755);
@@ -194,7 +194,7 @@ describe('chaos serve', function () {
     await closed.end();
   });
 
-  it('says of a directory without runs what to do', async () => {
+  it('explains how to start a run if the directory is empty', async () => {
     const empty = join(top, 'empty');
     mkdirSync(empty);
     const other = await Serving.start(empty);
@@ -203,7 +203,7 @@ describe('chaos serve', function () {
     await other.end();
   });
 
-  it('of a run shows that run', async () => {
+  it('serves a single run directory', async () => {
     const one = await Serving.start(join(runs, 'night', 'one'));
     assert.equal((await one.get('/')).headers.location, '/report.html');
     assert.equal((await one.get('/report.html')).status, 200);
@@ -211,13 +211,13 @@ describe('chaos serve', function () {
     await one.end();
   });
 
-  it('ends by Ctrl-C, also while somebody is connected', async () => {
+  it('exits on Ctrl-C, even with an open connection', async () => {
     const other = await Serving.start(runs);
     await other.get('/', { connection: 'keep-alive' });
     assert.equal(await other.end(), 0);
   });
 
-  it('says what it cannot serve', async () => {
+  it('reports an invalid directory or port', async () => {
     const refused = async (argv: readonly string[], code: number, said: RegExp): Promise<void> => {
       const ended = await command(['serve', ...argv], top);
       assert.equal(ended.code, code, ended.stderr);

@@ -25,7 +25,7 @@ describe('./setup', () => {
   }
 
   for (const version of ['v18.20.4', 'v20.18.3', 'v21.7.3', 'v22.11.0', 'garbage']) {
-    it(`refuses Node ${version}`, () => {
+    it(`rejects Node ${version}`, () => {
       const { status, stderr } = setup([program(at('old/node'), `echo ${version}`)]);
       assert.equal(status, 69);
       assert.match(stderr, /but chaos needs Node 20\.19, 22\.12 or later/);
@@ -51,7 +51,7 @@ describe('./setup', () => {
     assert.match(stderr, /fix: nvm install 22 && \.\/setup/);
   });
 
-  it('says which Go the tests need, but only with --tests', () => {
+  it('names the required Go version only with --tests', () => {
     program(at('bin/go'), 'echo go1.19.8');
     const path = [program(at('bin/node'), 'echo v22.12.0')];
     assert.match(setup(path, '--tests').stdout, /need Go 1\.26 or later/);
@@ -62,7 +62,7 @@ describe('./setup', () => {
     assert.equal(setup([], '--test').status, 64);
   });
 
-  it('installs no Node whose checksum is wrong', () => {
+  it('does not install a Node with a wrong checksum', () => {
     const bin = program(at('bin/npm'), 'echo tampered >"$(echo "$2" | tr @ -).tgz"');
     const { status, stderr } = spawnSync(join(root, 'scripts/install-node.sh'), [at('prefix')], {
       env: { PATH: `${bin}:/usr/bin:/bin` },

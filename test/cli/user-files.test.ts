@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { scratch } from '../scratch.ts';
 import { chaos, command } from './chaos.ts';
 
-describe('files that users bring', () => {
+describe('user input files', () => {
   const directory = scratch();
   const write = (name, text) => writeFileSync(join(directory.path(), name), text);
 
-  it('have the variables of the shell, and one that is not set is named', () => {
+  it('expands environment variables, and names one that is not set', () => {
     write(
       'l.clab.yml',
       `name: l
@@ -24,7 +24,7 @@ topology:
     assert.match(stderr, /^l\.clab\.yml:4:\d+: .*variable SHAPE is not set/m);
   });
 
-  it('are scenarios, labs, names, or standard input', async () => {
+  it('accepts scenarios, labs, scenario names and standard input', async () => {
     await command(['init'], directory.path());
     const cwd = directory.path();
     const lab = await command(['validate', 'two-nodes.clab.yml', 'two-nodes.yml'], cwd);
@@ -37,7 +37,7 @@ topology:
     assert.match(wrong.stderr, /did you mean flaky-wan\?/);
   });
 
-  it('are refused by validate where run would refuse a part of their sweep', async () => {
+  it('validate rejects a sweep that run would reject', async () => {
     await command(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const wrong = text
@@ -54,7 +54,7 @@ topology:
     assert.match(stderr, /^seeds\.yml:\d+:\d+: .*too many seeds/m);
   });
 
-  it('never steer the terminal with their texts', async () => {
+  it('does not pass control characters from a file to the terminal', async () => {
     await command(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const evil = String.raw`"\e[31mred\e]0;title\a \u202Eturned \x9b1m"`;

@@ -21,7 +21,7 @@ describe('chaos why', () => {
     return stderr;
   }
 
-  it('wants a check that failed', async () => {
+  it('requires a failed check', async () => {
     assert.match(
       await refusal([]),
       /2 failed checks and 1 expected failure: name the check to explain\n.*"the tree never loops"/,
@@ -30,11 +30,11 @@ describe('chaos why', () => {
     assert.match(await refusal(['settled']), /"settled" passed in this run/);
   });
 
-  it('wants enough tries to prove anything', async () => {
+  it('requires at least three tries', async () => {
     assert.match(await refusal([failed, '--tries', '2']), /--tries: must be at least 3/);
   });
 
-  it('refuses runs that cannot be made again', async () => {
+  it('rejects runs that cannot be repeated', async () => {
     assert.match(await refusal([failed], { driver: 'attach' }), /it used an existing lab/);
     assert.match(await refusal([failed], { pauseAt: 'deaf' }), /changed manually/);
     assert.match(
@@ -43,7 +43,7 @@ describe('chaos why', () => {
     );
   });
 
-  it('refuses a check of a guard', async () => {
+  it('rejects a check that reads a guard', async () => {
     const renamed = (text) => text.replaceAll('tree.roots', 'guard.roots');
     const plan = JSON.parse(renamed(JSON.stringify(stored.run.plan)));
     assert.match(
@@ -52,7 +52,7 @@ describe('chaos why', () => {
     );
   });
 
-  it('leaves the runs of another chaos why alone', async () => {
+  it('does not touch the runs of another chaos why', async () => {
     mkdirSync(join(path(), '.why/2'), { recursive: true });
     using _lock = lockRunDirectory(join(path(), '.why'));
     assert.match(await refusal([failed]), /another chaos why is running/);

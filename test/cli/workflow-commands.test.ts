@@ -4,13 +4,13 @@ import { join, resolve } from 'node:path';
 import { scratch } from '../scratch.ts';
 import { chaos } from './chaos.ts';
 
-describe('words of users in the log of a job of GitHub', () => {
+describe('user text in a GitHub Actions log', () => {
   const directory = scratch();
   const env = { GITHUB_ACTIONS: 'true' };
   const words = 'one\n  ::error::two ##[warning]three';
   const commands = [/^\s*::error::/mu, /##\[warning\]/u];
 
-  it('are no commands to its runner, and elsewhere as they are', () => {
+  it('escapes workflow commands only on GitHub Actions', () => {
     const there = chaos(['check', words], directory.path(), { env }).stderr;
     const elsewhere = chaos(['check', words], directory.path()).stderr;
     assert.match(there, /error::two .*warning\]three/u);
@@ -20,7 +20,7 @@ describe('words of users in the log of a job of GitHub', () => {
     }
   });
 
-  it('are the same text in JSON', () => {
+  it('keeps the meaning of JSON output', () => {
     const text = readFileSync('scenarios/two-nodes.yml', 'utf8')
       .replace('../labs', resolve('labs'))
       .replace(/^about: .*/mu, `about: ${JSON.stringify(words)}`);

@@ -59,25 +59,25 @@ export function describeFault(kind: FaultKind<unknown>): void {
       assert.ok(kind.describe(params()).length > 3);
     });
 
-    it('has an example that says where', () => {
+    it('has an example with a target', () => {
       if (kind.saysWhere === true) assert.ok((inLab(kind, params()).directions ?? []).length > 0);
       else assert.ok(exampleOf(kind).target.length > 0);
     });
 
-    it('refuses a parameter that it does not have', () => {
+    it('rejects an unknown parameter', () => {
       const { own } = exampleOf(kind);
       assert.equal(kind.schema.safeParse({ ...own, nonsense: '1s' }).success, false);
     });
 
-    it('does not refuse its example', () => {
+    it('accepts its example', () => {
       assert.equal(kind.refuse?.(params()), undefined);
     });
 
-    it('has parameters that survive JSON', () => {
+    it('has parameters that survive a JSON round trip', () => {
       assert.deepEqual(JSON.parse(JSON.stringify(params())), params());
     });
 
-    it('says which counters prove it', () => {
+    it('expects ratios between 0 and 1', () => {
       for (const dose of kind.asks?.(params()) ?? []) {
         if ('ratio' in dose && dose.ratio !== null) assert.ok(dose.ratio >= 0 && dose.ratio <= 1);
       }
@@ -85,7 +85,7 @@ export function describeFault(kind: FaultKind<unknown>): void {
 
     if (kind.acts !== 'wire') return;
 
-    it('wants something of the direction that it is given, and of no other', () => {
+    it('returns desired states only for the given direction', () => {
       const { link, direction } = where();
       const wants = kind.wants(params(), { link, direction }, 'step#1');
       assert.ok(wants.length > 0);
@@ -96,7 +96,7 @@ export function describeFault(kind: FaultKind<unknown>): void {
       assert.equal(compose(wants).size, 1);
     });
 
-    it('wants the same for the same seed, within its span and in order', () => {
+    it('returns deterministic phases that are sorted and within the span', () => {
       const phases = (seed: number): unknown =>
         kind.phases?.(params(), where(), 'step', span, xoroshiro128plus(seed));
       assert.deepEqual(phases(1), phases(1));
@@ -109,7 +109,7 @@ export function describeFault(kind: FaultKind<unknown>): void {
       }
     });
 
-    it('leaves nothing behind at its end', () => {
+    it('clears its desired state at the end', () => {
       const step: PlacedStep = {
         id: 'step',
         startNs: span.fromNs,

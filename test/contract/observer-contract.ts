@@ -34,11 +34,11 @@ export function describeObserver(kind: ObserverKind<unknown>): void {
     const { id, params } = parseExample(kind);
     const signals = (): readonly SignalSpec[] => kind.signals(id, kind.schema.parse(params), lab);
 
-    it('has a half that acts', async () => {
+    it('has a runtime part', async () => {
       assert.equal(typeof (await kind.load()), 'function');
     });
 
-    it('says what it is', () => {
+    it('has a one-line description', () => {
       assert.match(kind.about, /^[^\n]{10,120}[^.\n]$/);
     });
 
@@ -54,21 +54,21 @@ export function describeObserver(kind: ObserverKind<unknown>): void {
       checkDirections(kind, signals());
     });
 
-    it('says of parts of the lab what its signals can be', () => {
+    it('maps only valid signal values to parts of the lab', () => {
       checkShown(kind.shows?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
     });
 
     for (const [key, name] of Object.entries(UNKNOWN)) {
       const { success, data } = kind.schema.safeParse({ ...params, [key]: name });
       if (!success) continue;
-      it(`refuses '${key}' that the lab does not have, and says which is near`, () => {
+      it(`rejects an unknown '${key}' and suggests a similar name`, () => {
         const refusal = kind.refuse?.(data, lab);
         assert.notEqual(refusal?.near, undefined);
         assert.equal(refusal?.path?.[0], key);
       });
     }
 
-    it('refuses a key that it does not know', () => {
+    it('rejects an unknown key', () => {
       assert.equal(kind.schema.safeParse(withExtraKey(params)).success, false);
     });
   });

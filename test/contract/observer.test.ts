@@ -3,7 +3,7 @@ import { observerKind, observerKinds } from '../../src/observe/registry.ts';
 import { describeObserver } from './observer-contract.ts';
 
 describe('observers', () => {
-  it('are refused by name when they do not exist', () => {
+  it('returns undefined for an unknown kind', () => {
     assert.equal(observerKind('bgpp'), undefined);
     assert.equal(observerKind('constructor'), undefined);
   });

@@ -36,11 +36,11 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
     const parsed = kind.schema.parse(params);
     const takes = (more: object): boolean => kind.schema.safeParse({ ...params, ...more }).success;
 
-    it('has a half that acts', async () => {
+    it('has a runtime part', async () => {
       assert.equal(typeof (await kind.load()), 'function');
     });
 
-    it('says what it is', () => {
+    it('has a one-line description', () => {
       assert.match(kind.about, /^[^\n]{10,120}[^.\n]$/);
     });
 
@@ -48,7 +48,7 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
       assert.equal(kind.refuse?.(parsed, probeLab), undefined);
     });
 
-    it('describes its signals, `ok` among them', () => {
+    it('describes its signals, including `ok`', () => {
       const specs = kind.signals(id, parsed, probeLab);
       checkSignals(id, specs);
       checkDirections(kind, specs);
@@ -56,13 +56,13 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
       assert.equal(ok?.valueType, 'boolean');
     });
 
-    it('says of parts of the lab what its signals can be', () => {
+    it('maps only valid signal values to parts of the lab', () => {
       const specs = kind.signals(id, parsed, probeLab);
       checkShown(kind.shows?.(id, parsed, probeLab) ?? [], specs, probeLab);
     });
 
     if (takes({ rate: '8/s' })) {
-      it('places `ok` as exactly as its rate allows', () => {
+      it('derives the resolution of `ok` from its rate', () => {
         const at = (rate: string): number | undefined =>
           kind
             .signals(id, kind.schema.parse({ ...params, rate }), probeLab)
@@ -74,7 +74,7 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
 
     const ends = ['from', 'to'].filter((end) => end in params);
 
-    it('refuses nodes that the lab does not have', () => {
+    it('rejects unknown nodes', () => {
       assert.ok(ends.includes('from'));
       for (const end of ends) {
         const other = kind.schema.parse({ ...params, [end]: 'clint-a' });
@@ -86,14 +86,14 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
 
     // The ledger tests a database, not a path, so its client may run on the member's node.
     if (ends.includes('to') && kind.name !== 'ledger') {
-      it('refuses to probe a node from itself', () => {
+      it('rejects a probe from a node to itself', () => {
         const same = kind.schema.parse({ ...params, to: params['from'] });
         assert.match(kind.refuse?.(same, probeLab)?.message ?? '', /both/);
       });
     }
 
     if (takes({ source: '10.0.0.1' })) {
-      it('refuses ends that no packet can have', () => {
+      it('rejects impossible source and destination addresses', () => {
         const says = (more: object): string => refusalOf(kind, { ...params, ...more });
         assert.equal(says({ address: '2001:db8::1', source: 'fd00::1' }), '');
         assert.equal(says({ address: 'fe80::1%eth1' }), '');
@@ -112,7 +112,7 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
       });
     }
 
-    it('refuses what it does not know, and numbers without a unit', () => {
+    it('rejects unknown keys, numbers without a unit, and invalid addresses', () => {
       assert.equal(kind.schema.safeParse(withExtraKey(params)).success, false);
       assert.ok(!takes({ rate: 100 }));
       assert.ok(!takes({ timeout: '0' }));

@@ -3,7 +3,7 @@ import { probeKind, probeKinds } from '../../src/probe/registry.ts';
 import { describeProbe } from './probe-contract.ts';
 
 describe('probes', () => {
-  it('are refused by name when they do not exist', () => {
+  it('returns undefined for an unknown kind', () => {
     assert.equal(probeKind('ping'), undefined);
     assert.equal(probeKind('toString'), undefined);
   });

@@ -1,12 +1,13 @@
 /** What every fault that acts in nodes keeps; programs/node-faults.mjs says of each whether it does. */
 export const PROMISES = {
-  journaledFirst: 'writes down what undoes it before it does anything',
-  honoursAbort: 'does nothing once the run is over',
-  acts: 'does something',
-  undone: 'leaves the node as it was',
-  idempotent: 'is undone once, however often it is asked',
-  replayed: 'is undone by another process from its journal alone, where it starts nothing of ours',
-  survivesFailure: 'goes on after undo steps that fail, and is undone by the next try',
+  journaledFirst: 'journals its undo action before making a change',
+  honoursAbort: 'does nothing after the run is aborted',
+  acts: 'changes the node',
+  undone: 'restores the node',
+  idempotent: 'is undone only once',
+  replayed:
+    'can be undone from its journal by another process, unless it restarts a daemon or node',
+  survivesFailure: 'continues after failed undo steps, and is undone by the next attempt',
 } as const;
 
 export type PromiseName = keyof typeof PROMISES;

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { cutFormat, cutText } from '../../src/probe/matrix/cut-format.ts';
 import { checkValues } from './signals.ts';
 
-describe('the values of a state signal', () => {
+describe('state signal values', () => {
   const signal = { path: 'x.y', about: '', valueType: 'state', unit: '', resolutionNs: 1 };
 
-  it('must be declared, or be declared as free text', () => {
+  it('requires declared values or the free-text format', () => {
     assert.throws(() => checkValues(signal), /must declare either/);
     const lax = { about: 'anything', problemOf: () => undefined };
     assert.throws(() => checkValues({ ...signal, format: lax }), /accepts anything/);
@@ -13,7 +13,7 @@ describe('the values of a state signal', () => {
     checkValues({ ...signal, format: 'free-text' });
   });
 
-  it('include every cut that a matrix of three nodes can report', () => {
+  it('accepts every cut that a matrix of three nodes can report', () => {
     const nodes = ['n1', 'n10', 'N1'];
     const pairs = nodes.flatMap((from) =>
       nodes.filter((to) => to !== from).map((to) => ({ from, to })),

@@ -17,11 +17,11 @@ const PATH = /^[a-z0-9-]+(\.[a-z0-9-]+)+(\["[^"\]]+"(,"[^"\]]+")*\])?$/;
 export function checkSignals(id: string, specs: readonly SignalSpec[]): void {
   assert.ok(specs.length > 0);
   const paths = specs.map((spec) => spec.path);
-  assert.deepEqual(paths, [...new Set(paths)], 'each path once');
+  assert.deepEqual(paths, [...new Set(paths)], 'paths are unique');
   for (const spec of specs) {
     assert.ok(spec.path.startsWith(`${id}.`), spec.path);
     assert.match(spec.path, PATH);
-    assert.ok(spec.about.length > 5, `${spec.path} says what it is`);
+    assert.ok(spec.about.length > 5, `${spec.path} has a description`);
     assert.ok(Number.isInteger(spec.resolutionNs) && spec.resolutionNs > 0, spec.path);
     const allowed = UNITS[spec.valueType];
     if (Array.isArray(allowed))
@@ -36,7 +36,7 @@ export function checkValues({ path, valueType, states, format, range }: SignalSp
   if (range !== undefined) {
     assert.ok(
       valueType !== 'state' && valueType !== 'boolean',
-      `${path} has a range but is no number`,
+      `${path} has a range but is not numeric`,
     );
     assert.ok(range.min <= (range.max ?? Infinity), `${path} has an empty range`);
   }
@@ -71,7 +71,7 @@ export function checkShown(
   const hasNode = (name: string): boolean => nodes.some((node) => node.name === name);
   for (const { signal, at, as } of shown) {
     const spec = specs.find(({ path }) => path === signal);
-    assert.ok(spec !== undefined, `${signal} is no signal of it`);
+    assert.ok(spec !== undefined, `${signal} is not a signal of this kind`);
     const values = spec.valueType === 'boolean' ? ['true', 'false'] : (spec.states ?? []);
     assert.ok(Object.keys(as).length > 0, signal);
     for (const [value, { say, look }] of Object.entries(as)) {

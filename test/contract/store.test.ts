@@ -6,7 +6,7 @@ import { toyStore } from './toy-store.ts';
 
 const PAGE = 'docs/contributing/writing-a-store.md';
 
-describe(`the store of ${PAGE}`, () => {
+describe(`the database adapter in ${PAGE}`, () => {
   const store = toyStore();
   let adapter: StoreAdapter;
 

@@ -21,7 +21,7 @@ export function itIsAStore(
     for (const socket of sockets.splice(0)) socket.destroy();
   });
 
-  it('gives back what was written, in order, as often as it was written, and nothing of others', async () => {
+  it("returns one ledger's records in order, including duplicates", async () => {
     const [one, other] = [await open('orders'), await open('bills')];
     const written = [
       { client: 'client-a', record: 1 },
@@ -37,7 +37,7 @@ export function itIsAStore(
     assert.deepEqual(await other.records(), [{ client: 'client-a', record: 9 }]);
   });
 
-  it('has registers that are nothing until they are written, and then the last value', async () => {
+  it('reads null from a new register, and then the last written value', async () => {
     const [one, other] = [await open('registers'), await open('registers')];
     assert.equal(await one.read('r1'), null);
     await one.write('r1', 'client-a/1');
@@ -46,7 +46,7 @@ export function itIsAStore(
     assert.equal(await other.read('r2'), null);
   });
 
-  it('forgets all that one ledger has written, and nothing of others; also where nothing is', async () => {
+  it("deletes only one ledger's data, even if it has none", async () => {
     const [one, other] = [await open('gone'), await open('kept')];
     await one.forget();
     for (const session of [one, other]) {
@@ -60,7 +60,7 @@ export function itIsAStore(
     assert.deepEqual(await other.records(), []);
   });
 
-  it('says nothing of an error that is not the store’s', async () => {
+  it('does not classify errors that do not come from the database', async () => {
     assert.equal(adapter().answerOf(new Error('x')), undefined);
     const session = await open('orders');
     sockets.at(-1)?.destroy();
@@ -70,7 +70,7 @@ export function itIsAStore(
   });
 
   if (refuse === undefined) return;
-  it('knows a sure refusal, and goes on with the same connection', async () => {
+  it('classifies a rejected write as failed, and keeps the connection usable', async () => {
     const session = await open('refused');
     await refuse(session);
     const error: unknown = await session.append({ client: 'c', record: 1 }).then(() => null, (e: unknown) => e); // prettier-ignore

@@ -13,6 +13,10 @@ export function assertGolden(name: string, text: string): void {
     writeFileSync(path, text);
     return;
   }
-  assert.ok(existsSync(path), `${name} does not exist: UPDATE_GOLDEN=1 makes it`);
-  assert.equal(text, readFileSync(path, 'utf8'), `${name}: UPDATE_GOLDEN=1 if this is wanted`);
+  assert.ok(existsSync(path), `${name} does not exist. Set UPDATE_GOLDEN=1 to create it.`);
+  assert.equal(
+    text,
+    readFileSync(path, 'utf8'),
+    `${name} differs. Set UPDATE_GOLDEN=1 if the change is intended.`,
+  );
 }

@@ -17,7 +17,7 @@ describe('the reports of flaky-wan', () => {
     });
   }
 
-  it('terminal', () => {
+  it('match the golden terminal output', () => {
     const options = { color: false, reportPath: 'reports/1/report.html' };
     const { report } = rendered;
     const summary = `${terminalHead(report)}\n${terminalSummary(report, options)}`;
@@ -25,11 +25,11 @@ describe('the reports of flaky-wan', () => {
     assertGolden('flaky-wan/terminal-verbose.txt', terminalDetails(report, options));
   });
 
-  it('are the same again from the same three files', () => {
+  it('are identical when rendered again from the same three files', () => {
     assert.deepEqual(renderReports(flakyWanRun(1)).files, rendered.files);
   });
 
-  it('carry the digest of events.ndjson as it lies on disk', () => {
+  it('contain the checksum of the bytes of events.ndjson', () => {
     const digest = createHash('sha256').update(Buffer.from(text.events)).digest('hex');
     assert.equal(rendered.report.digest, digest);
   });
@@ -44,13 +44,13 @@ describe('the reports of flaky-wan', () => {
     assert.deepEqual(Object.keys(files), ['report.json', 'junit.xml', 'summary.md']);
   });
 
-  it('are all written for a run without any event', () => {
+  it('are all written for a run without events', () => {
     const { report } = renderReports({ ...text, events: '', host: '' });
     assert.equal(report.verdict.outcome, 'inconclusive');
     assert.match(report.verdict.reason, /killed/);
   });
 
-  it('as a table over seeds', () => {
+  it('match the golden table over several seeds', () => {
     const table = tableOf([1, 2, 3].map((seed) => renderReports(flakyWanRun(seed)).report));
     assertGolden('flaky-wan/table.txt', tableText(table));
     assertGolden('flaky-wan/table.md', tableMarkdown(table));

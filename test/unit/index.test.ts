@@ -4,20 +4,20 @@ import { fileURLToPath } from 'node:url';
 import * as chaos from '../../src/index.ts';
 
 /** What the first releases offered, as a program of theirs uses it. */
-describe('what other programs build on', () => {
+describe('the public API', () => {
   const root = fileURLToPath(new URL('../../', import.meta.url));
   const read = (path: string): string => readFileSync(root + path, 'utf8');
   const file = 'scenarios/flaky-wan.yml';
   const labFile = 'labs/two-site-firewall/two-site-firewall.clab.yml';
 
-  it('has all of it', () => {
+  it('keeps all exports of earlier releases', () => {
     const offered =
       'ChaosError describePlan evaluateRun expandSweep faultKinds formatProblem images labEnvironment makePlan observerKinds probeKinds readEvents readHostEvents readScenario readTopology renderReports reportJsonSchema scenarioJsonSchema';
     const missing = offered.split(' ').filter((name) => !(name in chaos));
     assert.deepEqual(missing, []);
   });
 
-  it('plans a scenario from texts', () => {
+  it('plans a scenario from strings', () => {
     const scenario = chaos.readScenario(read(file), file);
     const [cell] = chaos.expandSweep(scenario, { seeds: '7', set: { loss: '10%' } });
     const environment = chaos.labEnvironment(scenario, cell!.params);
@@ -27,7 +27,7 @@ describe('what other programs build on', () => {
     assert.match(chaos.describePlan(plan), /loss 10% in bursts of 200ms/);
   });
 
-  it('takes kinds of a program, which refuse in a sentence', () => {
+  it('accepts custom kinds that reject their parameters with a string', () => {
     const scenario = chaos.readScenario(read(file), file);
     const environment = chaos.labEnvironment(scenario);
     const topology = chaos.readTopology(read(labFile), labFile, { environment });
@@ -43,7 +43,7 @@ describe('what other programs build on', () => {
     );
   });
 
-  it('takes faults of a program, which refuse what they find in the lab', () => {
+  it('accepts custom faults that reject a target in the lab', () => {
     const scenario = chaos.readScenario(read(file), file);
     const topology = chaos.readTopology(read(labFile), labFile, { environment: {} });
     const inLab = () => ({ refusal: 'not this link', path: ['link'] });

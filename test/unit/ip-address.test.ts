@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { addressBytes } from '../../src/ip-address.ts';
 
-describe('the bytes of an IPv6 address', () => {
+describe('addressBytes for IPv6', () => {
   // RFC 4291 2.2, its examples
   const cases: Readonly<Record<string, string>> = {
     '2001:db8:0:0:8:800:200c:417a': '20010db80000000000080800200c417a',

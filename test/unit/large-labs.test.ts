@@ -7,7 +7,7 @@ interface Work {
   readonly files: readonly string[];
 }
 
-describe('a lab of twice as many nodes', () => {
+describe('a lab with twice as many nodes', () => {
   let once: Readonly<Record<string, Work>>;
   let twice: Readonly<Record<string, Work>>;
 
@@ -25,18 +25,21 @@ describe('a lab of twice as many nodes', () => {
   });
 
   for (const part of ['planning', 'describing', 'watching', 'judging', 'picture', 'documents']) {
-    it(`takes little more than twice the work: ${part}`, () => {
+    it(`needs little more than twice the work: ${part}`, () => {
       const [one, two] = [once[part]?.steps ?? NaN, twice[part]?.steps ?? NaN];
       // each with each would be four times; n log n is 2.3 here
       assert.ok(two > 1.5 * one && two < 3 * one, `${String(one)} steps, then ${String(two)}`);
     });
   }
 
-  it('is judged without a document being made', () => {
+  it('is evaluated without rendering any document', () => {
     const makers = /^report\/(html\/|junit|summary-md)/;
     const made = (part: string): readonly string[] =>
       (twice[part]?.files ?? []).filter((file) => makers.test(file));
     assert.deepEqual(made('judging'), []);
-    assert.ok(made('documents').length > 3, 'the same look finds them where they are made');
+    assert.ok(
+      made('documents').length > 3,
+      'the same filter must find the renderers when documents are rendered',
+    );
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readMac } from '../../src/mac-address.ts';
 
-describe('readMac', () => {
-  it('takes the spellings of Linux, Windows and Cisco', () => {
+describe('normalizeMac', () => {
+  it('accepts the Linux, Windows and Cisco formats', () => {
     for (const text of [
       'aa:c1:ab:00:00:01',
       'AA:C1:AB:00:00:01',
@@ -12,7 +12,7 @@ describe('readMac', () => {
       assert.equal(readMac(text), 'aa:c1:ab:00:00:01', text);
   });
 
-  it('takes nothing else', () => {
+  it('rejects other strings', () => {
     for (const text of [
       '',
       'h1:eth1',

@@ -16,7 +16,7 @@ const GENERATED = 150;
 const IN_A_NETWORK =
   'ip link add u0 type veth peer name u1; ip link set u0 up; ip link set u1 up; ip route add default dev u0; exec "$0" "$@"';
 
-describe('what we write, as stock containerlab 0.79 reads it', function () {
+describe('written lab files in containerlab 0.79', function () {
   this.timeout(600_000);
   let directory = '';
   let docker: Server;
@@ -59,13 +59,13 @@ describe('what we write, as stock containerlab 0.79 reads it', function () {
       });
     });
 
-  it('refuses what is wrong, so that taking the others means something', async () => {
+  it('rejects an invalid file, which shows that validation works', async () => {
     const file = join(directory, 'wrong.clab.yml');
     writeFileSync(file, 'name: x\ntopology:\n  nodes: {a: {kind: linux, lables: {}}}\n');
     assert.match((await complaintAbout(file)) ?? '', /lables not found/);
   });
 
-  it(`takes ${GENERATED} generated labs of every kind of link and nearly every key`, async () => {
+  it(`accepts ${GENERATED} generated labs with all link types and nearly all keys`, async () => {
     const file = join(directory, 'generated.clab.yml');
     await fc.assert(
       fc.asyncProperty(validLab, async (lab) => {
@@ -83,7 +83,7 @@ describe('what we write, as stock containerlab 0.79 reads it', function () {
     'test/lab/clab/labs/**/*.clab.yml',
     'test/lab/service/**/*.clab.yml',
   ]).sort()) {
-    it(`takes ${file}, as it is and as we write it`, async () => {
+    it(`accepts ${file}, both original and rewritten`, async () => {
       assert.equal(await complaintAbout(join(process.cwd(), file)), undefined);
       const document = readDocument(readFileSync(file, 'utf8'), file, { environment: {} });
       // beside the original, so that what it binds is there

@@ -25,7 +25,7 @@ export class LabsByCli {
   static missing(): string | undefined {
     const lacks = hostLacks({ netem: false }, abilities());
     if (lacks.length === 0) return undefined;
-    assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host runs no labs');
+    assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host cannot run labs');
     return 'the host runs no labs';
   }
 

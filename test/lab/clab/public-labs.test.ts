@@ -5,7 +5,7 @@ import { LabsByCli } from './lab-by-cli.ts';
 
 const LABS = 'test/lab/clab/labs';
 
-describe("other people's labs on the host kernel", function () {
+describe('public labs on the host kernel', function () {
   this.timeout(600_000);
   let labs: LabsByCli;
 
@@ -28,7 +28,7 @@ describe("other people's labs on the host kernel", function () {
     labs.down('ring');
   });
 
-  it("exchange: every member has every other's route, over a bridge that the lab names", async () => {
+  it('exchange: every member learns all other routes across a named bridge', async () => {
     labs.up(`${LABS}/exchange/exchange.clab.yml`, 'exchange');
     for (const other of ['10.0.0.2', '10.0.0.3']) {
       await labs.eventually('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', other);
@@ -47,7 +47,7 @@ describe("other people's labs on the host kernel", function () {
     labs.down('exchange');
   });
 
-  it('stretched-lan: two hosts are in one LAN, through VXLAN between two routed leaves', async () => {
+  it('stretched-lan: two hosts share a LAN through VXLAN between two routed leaves', async () => {
     const { err } = labs.up(`${LABS}/stretched-lan/stretched-lan.clab.yml`, 'stretched');
     assert.doesNotMatch(err, /exec/);
     await labs.eventually('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');
@@ -58,7 +58,7 @@ describe("other people's labs on the host kernel", function () {
     labs.down('stretched');
   });
 
-  it('flat-switch: nodes made from one another are three nodes with three addresses', () => {
+  it('flat-switch: nodes derived from each other get three distinct addresses', () => {
     labs.up(`${LABS}/flat-switch/flat-switch.clab.yml`, 'flat');
     for (const address of ['10.66.0.11', '10.66.0.13']) {
       const said = labs.exec('flat', 'attacker', 'ping', '-c1', '-W2', address);
@@ -69,7 +69,7 @@ describe("other people's labs on the host kernel", function () {
     labs.down('flat');
   });
 
-  it('edge-firewall: one client is let through, the other is refused, and the lab wrote only to itself', async () => {
+  it('edge-firewall: allows one client, rejects the other, and writes no host files', async () => {
     const left = ['/srv/state', '/opt/greeting', '/var/tmp/counters'];
     for (const file of left) rmSync(file, { force: true });
     labs.up(`${LABS}/edge-firewall/lab/edge-firewall.clab.yml`, 'edge');
@@ -78,16 +78,16 @@ describe("other people's labs on the host kernel", function () {
     assert.equal(fetched.out, "IT'S UP\n");
     assert.equal(labs.exec('edge', '2', 'curl', '-s', '-m', '3', url).code, 7);
     assert.equal(labs.exec('edge', 'fw', 'cat', '/srv/state').out, 'tables=1\n');
-    for (const file of left) assert.equal(existsSync(file), false, `${file} is on the machine`);
+    for (const file of left) assert.equal(existsSync(file), false, `${file} exists on the host`);
     labs.down('edge');
   });
 });
 
-describe("other people's labs in the embedded kernel", function () {
+describe('public labs in the embedded kernel', function () {
   this.timeout(600_000);
   const where = ['--kernel', 'embedded', '--clock', 'warp', '--seed', '1'];
 
-  it("slow-gateway: the lab's own qdisc delays, and a fault adds to it", async () => {
+  it("slow-gateway: a fault adds to the delay of the lab's qdisc", async () => {
     const run = await chaosRun(`${LABS}/slow-gateway/slow-gateway.chaos.yml`, ...where);
     assert.equal(run.code, 0, run.output);
     const own = measure(onlyReport(run), 'own');
@@ -97,7 +97,7 @@ describe("other people's labs in the embedded kernel", function () {
     assert.ok(both >= 230 && both < 231, `${both} ms`);
   });
 
-  it('shell-router: routers that shell commands configure and start again', async () => {
+  it('shell-router: shell commands configure and restart the routers', async () => {
     const run = await chaosRun(`${LABS}/shell-router/shell-router.chaos.yml`, ...where);
     assert.equal(run.code, 0, run.output);
     assert.equal(onlyReport(run).verdict.outcome, 'pass');

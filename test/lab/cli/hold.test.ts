@@ -86,7 +86,7 @@ describe('a held run', function () {
     };
   }
 
-  it('passes after a pause before the first step, and has a name of its own until it is killed', async () => {
+  it('passes after a pause before the first step, and has a unique lab name until it is killed', async () => {
     const first = await hold('good.yml --pause-at hole --out early');
     const second = await hold('good.yml --pause-at hole --out killed');
     const [one, two] = labs();
@@ -104,7 +104,7 @@ describe('a held run', function () {
     assert.deepEqual(labs(), []);
   });
 
-  it('ends in order when a closed terminal sends SIGHUP twice', async () => {
+  it('stops gracefully when a closed terminal sends SIGHUP twice', async () => {
     const run = await hold('good.yml --pause-at hole --out hung-up');
     const [{ pid }] = labs();
     process.kill(pid, 'SIGHUP');
@@ -138,7 +138,7 @@ describe('a held run', function () {
     assert.equal(scheduled('note', 'start') - scheduled('hole', 'end'), 1e9);
   });
 
-  it('keeps a failed lab until Ctrl-C, with the digest and exit code of the failure', async () => {
+  it('keeps a failed lab until Ctrl-C, with the checksum and exit code of the failure', async () => {
     assert.equal(chaos('run', 'bad.yml', '--clock', 'warp', '--out', 'plain').status, 1);
     const run = await hold('bad.yml --keep-on-failure --out kept');
     assert.match(chaos('lab', 'exec', 'left', '--', 'ip', '-br', 'address').stdout, /10\.0\.0\.1/);
@@ -152,7 +152,7 @@ describe('a held run', function () {
     assert.deepEqual(labs(), []);
   });
 
-  it('keeps a lab that never became ready until chaos lab down, and no lab that passed', async () => {
+  it('keeps a lab that never became ready until chaos lab down, but not a lab that passed', async () => {
     const run = await hold('unready.yml --keep-on-failure --out unready');
     assert.equal(chaos('lab', 'down').status, 0);
     assert.equal(await run.code, 2, run.screen());

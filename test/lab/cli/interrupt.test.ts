@@ -64,7 +64,7 @@ const kernels = [
   },
 ] as const;
 
-it('a run is interrupted while faults of every kind are in force', () => {
+it('the interrupt scenario includes every fault kind', () => {
   assert.deepEqual([...everyKindNames].sort(), Object.keys(faultKinds).sort());
 });
 
@@ -85,7 +85,10 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
         untouched = machine.fingerprint();
         return;
       }
-      assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run it');
+      assert(
+        process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
+        'this machine cannot run this test',
+      );
       this.skip();
     });
 
@@ -123,7 +126,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
         assert.equal(
           run.child.exitCode,
           null,
-          `it ended before ${String(pattern)}: ${run.stderr()}`,
+          `the run ended before ${String(pattern)}: ${run.stderr()}`,
         );
         await sleep(5);
       }
@@ -133,14 +136,14 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
       assert.deepEqual(await run.group.remaining(), [], when);
       assert.deepEqual(machine.fingerprint(), untouched, when);
       const ours = readdirSync(cgroups ?? '').filter((name) => /^chaos-(?!cli-)/.test(name));
-      assert.deepEqual(ours, [], `control groups: ${when}`);
+      assert.deepEqual(ours, [], `leftover cgroups: ${when}`);
     }
 
     for (const [signal, code] of [
       ['SIGINT', 130],
       ['SIGTERM', 143],
     ] as const) {
-      it(`by ${signal} tears down, writes its reports, and exits with ${code}`, async () => {
+      it(`stops the lab, writes its reports and exits with ${code} on ${signal}`, async () => {
         const run = start();
         await until(run, /waiting until the lab is ready/);
         run.child.kill(signal);
@@ -155,7 +158,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
       });
     }
 
-    it('by a second SIGINT is killed at once, and says what stays', async () => {
+    it('is killed immediately by a second SIGINT, and leaves nothing behind', async () => {
       const run = start();
       await until(run, /starting 2 nodes/);
       run.child.kill('SIGINT');
@@ -165,7 +168,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
       await nothingLeft(run, 'a second SIGINT');
     });
 
-    it(`at any of ${instants} instants of all faults leaves nothing but its directory`, async function () {
+    it(`leaves only its directory when ended at ${instants} random times with all fault kinds`, async function () {
       this.timeout(instants * 60_000);
       const generator = xoroshiro128plus(SEED);
       const random = (): number => uniformFloat64(generator);
@@ -185,7 +188,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
     });
 
     if (writes > 0)
-      it(`killed at any of ${writes} instants in the middle of databases' writes leaves nothing but its directory`, async function () {
+      it(`leaves only its directory when killed at ${writes} random times during database writes`, async function () {
         this.timeout(600_000 + writes * 60_000);
         await ensureTrees(['linux', 'postgres', 'redis', 'etcd'], {
           environment: process.env,
@@ -207,7 +210,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
         }
       });
 
-    it('does not start its sandbox when it is killed while that is being started', async () => {
+    it('does not start its sandbox if it is killed during the sandbox startup', async () => {
       machine.slowDown('/usr/bin/setpriv');
       try {
         const run = start();

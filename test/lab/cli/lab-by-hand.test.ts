@@ -12,13 +12,16 @@ import { findKernel } from '../../../src/kernel/find-kernel.ts';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
-describe('a lab worked with by hand', function () {
+describe('a manually managed lab', function () {
   this.timeout(600_000);
   let runtime = '';
 
   before(function () {
     if (hostLacks({ netem: false }, abilities()).length > 0) {
-      assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host runs no labs');
+      assert(
+        process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
+        'the host kernel cannot run labs',
+      );
       this.skip();
     }
     runtime = mkdtempSync(join(tmpdir(), 'by-hand-'));
@@ -43,7 +46,7 @@ describe('a lab worked with by hand', function () {
   };
   const file = join(root, 'labs/two-nodes/two-nodes.clab.yml');
 
-  it('comes up in the background, is listed, runs commands, and goes down without a trace', () => {
+  it('starts in the background, is listed, runs commands, and stops without leftovers', () => {
     const up = chaos(['lab', 'up', '-d', '--name', 'mine', file]);
     assert.equal(up.code, 0, up.err);
     const [lab] = JSON.parse(chaos(['lab', 'list', '--json']).out) as {
@@ -76,7 +79,7 @@ describe('a lab worked with by hand', function () {
     assert.deepEqual(readdirSync(join(runtime, 'chaos-labs')), []);
   });
 
-  it('is worked with in the embedded kernel as on the host’s', async function () {
+  it('works the same in the embedded kernel as on the host kernel', async function () {
     if ((await findKernel()) === undefined) {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'there is no embedded kernel');
       this.skip();
@@ -94,7 +97,7 @@ describe('a lab worked with by hand', function () {
     assert.deepEqual(readdirSync(join(runtime, 'chaos-labs')), []);
   });
 
-  it('is one lab, however many bring it up at once', async () => {
+  it('starts only once when several commands start it concurrently', async () => {
     const argv = [main, 'lab', 'up', '-d', '--name', 'mine', file];
     const env = { ...process.env, XDG_RUNTIME_DIR: runtime };
     const codes = await Promise.all(
@@ -111,7 +114,7 @@ describe('a lab worked with by hand', function () {
     assert.deepEqual(readdirSync(join(runtime, 'chaos-labs')), []);
   });
 
-  it('says what its commands printed, and which did not start', () => {
+  it('prints the output of its commands, and names those that failed to start', () => {
     const up = (keys: string, more = '') => {
       const path = join(runtime, 'said.clab.yml');
       const node = `{kind: linux, image: linux, ${keys}}`;
@@ -165,7 +168,7 @@ vrrp_instance a {
     assert.equal(chaos(['lab', 'down']).code, 0);
   });
 
-  it('has 80 nodes for whoever is no root of the machine', () => {
+  it('starts 80 nodes without root privileges on the host', () => {
     const names = Array.from({ length: 80 }, (_, k) => `n${String(k)}`);
     const nodes = Object.fromEntries(
       names.map((name) => [name, { kind: 'linux', image: 'linux' }]),
@@ -186,7 +189,7 @@ vrrp_instance a {
     assert.equal(chaos(['lab', 'down']).code, 0);
   });
 
-  it('keeps what its nodes write', () => {
+  it('keeps the files that a node writes inside that node', () => {
     const path = `/tmp/of-a-node-${String(process.pid)}`;
     assert.equal(chaos(['lab', 'up', '-d', '--name', 'mine', file]).code, 0);
     const everywhere =
@@ -208,7 +211,7 @@ vrrp_instance a {
     assert.equal(chaos(['lab', 'down']).code, 0);
   });
 
-  it('that was killed is listed as gone, and cleanup removes what is left of it', () => {
+  it('is listed as not running after a kill, and chaos cleanup removes its files', () => {
     assert.equal(chaos(['lab', 'up', '-d', '--name', 'mine', file]).code, 0);
     const [lab] = JSON.parse(chaos(['lab', 'list', '--json']).out) as { pid: number }[];
     process.kill(lab?.pid ?? 0, 'SIGKILL');

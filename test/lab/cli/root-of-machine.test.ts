@@ -8,7 +8,7 @@ import { hostIsolation } from '../../../src/kernel/host-isolation.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-describe("a lab that root raises on the machine's kernel", function () {
+describe('a lab that root starts on the host kernel', function () {
   this.timeout(600_000);
   let runtime = '';
 
@@ -39,7 +39,7 @@ describe("a lab that root raises on the machine's kernel", function () {
     rmSync(runtime, { recursive: true, force: true });
   });
 
-  it('cannot set in passing what is set for the whole machine', () => {
+  it('cannot change machine-wide kernel settings', () => {
     const pattern = readFileSync('/proc/sys/kernel/core_pattern', 'utf8').trim();
     // what is there already, so that a failure of this test changes nothing either
     for (const [path, value] of [
@@ -60,7 +60,7 @@ describe("a lab that root raises on the machine's kernel", function () {
     }
   });
 
-  it('sets what is its own', () => {
+  it('can change the settings of its network namespace', () => {
     const { code, said } = chaos(
       'lab',
       'exec',
@@ -73,11 +73,11 @@ describe("a lab that root raises on the machine's kernel", function () {
     assert.equal(code, 0, said);
   });
 
-  it('has no right to load modules, to set the clock or to restart the machine', () => {
+  it('lacks the capabilities to load modules, set the clock or reboot', () => {
     const { said } = chaos('lab', 'exec', 'left', '--', 'grep', 'CapBnd', '/proc/self/status');
     const bounding = BigInt(`0x${/CapBnd:\s+([0-9a-f]+)/.exec(said)?.[1] ?? ''}`);
     const [sysAdmin, ...taken] = [21n, 16n, 17n, 22n, 25n];
-    assert.ok((bounding >> sysAdmin) & 1n, 'a node may mount');
+    assert.ok((bounding >> sysAdmin) & 1n, 'a node must be able to mount');
     for (const capability of taken) assert.equal((bounding >> capability) & 1n, 0n);
   });
 });

@@ -32,7 +32,7 @@ describe('--driver containerlab', function () {
     if (guestDockerHere() === undefined) this.skip();
   });
 
-  it('leaves nothing when its runner is killed in a fault', async function () {
+  it('leaves nothing behind when the runner is killed during a fault', async function () {
     if (cgroups === undefined || process.getuid?.() !== 0) this.skip();
     const out = mkdtempSync(join(tmpdir(), 'chaos-killed-'));
     const group = new ControlGroup();
@@ -65,7 +65,7 @@ describe('--driver containerlab', function () {
     }
   });
 
-  it('refuses the warp clock and the host by name', async () => {
+  it('rejects the warp clock and an unsuitable host kernel', async () => {
     const warp = await chaosRun('scenarios/two-nodes.yml', ...CONTAINERS, '--clock', 'warp');
     assert.equal(warp.code, 69);
     assert.match(warp.output, /Docker cannot run with the warp clock/);

@@ -83,7 +83,7 @@ function uptimeOf(pid: string): string {
   return `$(($(cut -d' ' -f22 /proc/${pid}/stat) / 100))`;
 }
 
-describe('keys of nodes', function () {
+describe('node keys', function () {
   this.timeout(600_000);
   const path = fileURLToPath(new URL(`../../../${LAB}`, import.meta.url));
   const lab = readTopology(readFileSync(path, 'utf8'), path, {
@@ -91,7 +91,7 @@ describe('keys of nodes', function () {
     readFile: (file) => readFileSync(file, 'utf8'),
   });
 
-  it('each that does something has a look in this file', () => {
+  it('has a check for every supported key', () => {
     const honoured = Object.entries(nodeKeys)
       .filter(([, key]) => TABLE_DRIVERS.some((driver) => 'does' in key[driver]))
       .map(([name]) => name);
@@ -120,7 +120,7 @@ describe('keys of nodes', function () {
         });
       }
 
-      it('says what it leaves out, and nothing else', () => {
+      it('reports exactly the ignored keys', () => {
         const known = notHonouredBy(lab, driver).map(({ node, key }) => ({ node, key }));
         const about = [...known, ...notices].map(({ node, key }) => `${node ?? ''} ${key ?? ''}`);
         const always = ['elsewhere cmd', 'web cpu-set'];

@@ -52,7 +52,7 @@ const NO_CARRIER = ['DOWN 10.0.0.2', 'DOWN 10.0.1.2'];
 const CARRIER = ['UP 10.0.0.2', 'UP 10.0.1.2'];
 
 /** A node that is turned off and on, that dies, that somebody stops and starts: its links are a matter of the lab. */
-describe('the life of a node', function () {
+describe('node lifecycle', function () {
   this.timeout(600_000);
   const moments = new Map<string, readonly Moment[]>();
 
@@ -74,7 +74,7 @@ describe('the life of a node', function () {
 
   for (const driver of ['netns', 'containerlab']) {
     describe(driver, () => {
-      it('without power: its neighbours have no carrier, its probe no answer', () => {
+      it("removes the neighbors' carrier and stops answering when powered off", () => {
         const off = one(driver, 'off');
         assert.deepEqual(carrierOf(off), NO_CARRIER);
         assert.equal(off.isOn, false);
@@ -82,7 +82,7 @@ describe('the life of a node', function () {
         assert.deepEqual(off.events, [{ type: 'node-down', node: 'a' }, ENDED]);
       });
 
-      it('boots with what the lab gives it, and nothing of what was done to it', () => {
+      it("boots with the lab's configuration and without later changes", () => {
         const [start, on] = [one(driver, 'start'), one(driver, 'on')];
         assert.deepEqual(asItRuns(on), asItRuns(start));
         assert.deepEqual(carrierOf(on), CARRIER);
@@ -91,7 +91,7 @@ describe('the life of a node', function () {
         assert.deepEqual(on.events, [{ type: 'node-up', node: 'a' }, STARTED]);
       });
 
-      it('dies by somebody else: the event says what of', () => {
+      it('reports the cause when killed from outside', () => {
         const died = one(driver, 'died');
         assert.deepEqual(carrierOf(died), NO_CARRIER);
         assert.deepEqual(died.events, [{ type: 'node-down', node: 'a', end: DIED }, ENDED]);
@@ -99,7 +99,7 @@ describe('the life of a node', function () {
     });
   }
 
-  it('is the same under both drivers', () => {
+  it('behaves the same under both drivers', () => {
     for (const what of ['start', 'on']) {
       assert.deepEqual(asItRuns(one('containerlab', what)), asItRuns(one('netns', what)));
     }
@@ -108,7 +108,7 @@ describe('the life of a node', function () {
     }
   });
 
-  it("comes back from Docker's own start and restart with its links; its files are Docker's", () => {
+  it("restores the links after docker start and restart, and keeps the container's files", () => {
     const start = one('containerlab', 'start');
     const back = [...at('containerlab', 'docker start'), one('containerlab', 'docker restart')];
     assert.equal(back.length, 3);
@@ -122,7 +122,7 @@ describe('the life of a node', function () {
     }
   });
 
-  it("loses its carrier by Docker's own stop, and keeps it in Docker's pause", () => {
+  it('loses carrier on docker stop, and keeps it on docker pause', () => {
     const stopped = one('containerlab', 'docker stop');
     assert.deepEqual(carrierOf(stopped), NO_CARRIER);
     assert.deepEqual(stopped.events, [{ type: 'node-down', node: 'a', end: DIED }, ENDED]);
@@ -132,7 +132,7 @@ describe('the life of a node', function () {
     assert.equal(paused.answered, true);
   });
 
-  it('dies after the kernel has killed for want of memory: the event says so, and its log is kept', () => {
+  it('reports an OOM kill in the event and keeps the log', () => {
     const { code, log, events } = one('containerlab', 'out of memory');
     assert.equal(code, 137);
     assert.match(log ?? '', /^heard\r?\n$/);
@@ -140,7 +140,7 @@ describe('the life of a node', function () {
     assert.deepEqual(events, [died, ENDED]);
   });
 
-  it('without power, with a full disk, standing still: a whole run has the same verdict under both', async () => {
+  it('passes a run with power loss, a full disk and a pause under both drivers', async () => {
     const scenario = 'test/lab/containerlab/power.yml';
     const embedded = ['--kernel', 'embedded', '--seed', '1'];
     for (const where of [

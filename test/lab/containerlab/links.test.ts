@@ -35,12 +35,12 @@ const LOOKS: Readonly<Record<string, Look>> = {
   'vxlan: the interface is there': isUp('eth3'),
 };
 
-describe('ends of links that are not another node', function () {
+describe('links that do not end at another node', function () {
   this.timeout(600_000);
   const path = fileURLToPath(new URL(`../../../${LAB}`, import.meta.url));
   const lab = readTopology(readFileSync(path, 'utf8'), path, { environment: {} });
 
-  it('are said where they lead out of the lab, with what answers there', () => {
+  it('reports external links and who is reachable through them', () => {
     assert.deepEqual(
       lab.notHonoured.map(({ node, key, message }) => `${node ?? ''} ${key}: ${message}`),
       [
@@ -61,7 +61,7 @@ describe('ends of links that are not another node', function () {
     );
   });
 
-  it('are links that faults can name, where nodes share them', () => {
+  it('creates links that faults can target for shared external networks', () => {
     const ids = lab.links.map(({ id }) => id);
     assert.deepEqual(ids.slice(4), ['a~macvlan-eth0', 'office', 'a~mgmt-lan', 'b~mgmt-lan']);
   });

@@ -15,7 +15,7 @@ const PLACE = { driver: 'containerlab', kernel: 'embedded', clock: 'real' } as c
 const REFUSED: readonly string[] = [];
 
 /** The contract of faults in nodes (test/lab/fault/node-contract.test.ts) in a lab of two containers. */
-describe('faults that act in nodes keep the contract in containers', function () {
+describe('node fault contract in containers', function () {
   this.timeout(900_000);
   const results = new Map<string, Result>();
 
@@ -47,7 +47,7 @@ describe('faults that act in nodes keep the contract in containers', function ()
     }
   });
 
-  it('but for those that are refused by name', () => {
+  it('rejects only the listed faults', () => {
     const refused = Object.values(faultKinds).filter(
       (kind) => kind.acts === 'node' && kind.refuseWhere?.({}, PLACE) !== undefined,
     );

@@ -68,7 +68,7 @@ const CASES: Readonly<
   },
 };
 
-describe("other people's labs as containers", function () {
+describe('public labs as containers', function () {
   this.timeout(600_000);
 
   before(function () {

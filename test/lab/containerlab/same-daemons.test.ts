@@ -14,7 +14,7 @@ interface LabSeen {
 const LAB = 'labs/two-site-firewall/two-site-firewall.clab.yml';
 
 /** The lab with every image of ours, by both drivers on the same kernel. */
-describe('the drivers netns and containerlab', function () {
+describe('the netns and containerlab drivers', function () {
   this.timeout(600_000);
 
   before(function () {

@@ -22,10 +22,10 @@ interface Seen {
 }
 
 /** What of `--docker own` needs no containerlab: on the kernel of this machine, whatever it is. */
-describe('a Docker in a sandbox on the kernel of this machine', function () {
+describe('a private Docker on the host kernel', function () {
   this.timeout(600_000);
 
-  it('starts, has the images of ours, runs, is watched, and leaves nothing', async function () {
+  it('starts with the built-in images, runs and watches a container, and cleans up', async function () {
     const images = findContainerImages(process.env);
     if (images === undefined || findProgram('dockerd') === undefined) this.skip();
     if (dockerIsolation() === undefined) this.skip();

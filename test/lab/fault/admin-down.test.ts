@@ -96,7 +96,7 @@ describe('admin-down in a node', () => {
   };
   const isUp = (): boolean => /\bUP\b/.test(node.sh('ip -br link show e0').split('<')[1] ?? '');
 
-  it('takes the interface down, and gives everything back that Linux forgets', async () => {
+  it('takes the interface down, and restores everything that Linux deletes', async () => {
     const before = state();
     assert.equal(await fault.inject(down('r1:e0'), node.lab), 'r1:e0 down');
     assert.equal(isUp(), false);
@@ -182,7 +182,7 @@ describe('admin-down in a node', () => {
     assert.equal(await fault.looks[0]?.(), 'r1:e0 came up again before the fault ended');
   });
 
-  it('heals once, however often it is asked', async () => {
+  it('heals idempotently', async () => {
     const before = state();
     await fault.inject(down('r1:e0'), node.lab);
     await fault.heal();
@@ -190,7 +190,7 @@ describe('admin-down in a node', () => {
     await isAgain(before);
   });
 
-  it('leaves what was down before down', async () => {
+  it('leaves an interface down if it was already down', async () => {
     node.sh('ip link set e0 down');
     await fault.inject(down('r1:e0'), node.lab);
     assert.equal(await fault.looks.at(-1)?.(), 'r1:e0 was already down');
@@ -211,7 +211,7 @@ describe('admin-down in a node', () => {
     await isAgain(before);
   });
 
-  it('undoes what it has done when it cannot do all of it', async () => {
+  it('undoes a partial injection', async () => {
     const before = state();
     const both = down('r1:e0', 'r1:e9');
     await assert.rejects(fault.inject(both, node.lab), /r1:e9 does not exist/);
@@ -219,7 +219,7 @@ describe('admin-down in a node', () => {
     await isAgain(before);
   });
 
-  it('is not what acts on wires', async () => {
+  it('rejects a link fault', async () => {
     const other = { ...down('r1:e0'), kind: 'black-hole' };
     await assert.rejects(fault.inject(other, node.lab), /is not a node fault/);
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { RunEvents, type Acted } from './run-events.ts';
 
 /** Faults in several nodes, some of which take long, in the warp clock. */
-describe('faults in nodes', function () {
+describe('concurrent node faults', function () {
   this.timeout(600_000);
   let run: RunEvents;
   before(() => {
@@ -16,7 +16,7 @@ describe('faults in nodes', function () {
     assert.ok(lateUs(acted) >= 0 && lateUs(acted) < 200, `${String(lateUs(acted))} us late`);
   };
 
-  it('do not wait for what takes long in another node', () => {
+  it('does not wait for a slow fault in another node', () => {
     for (const edge of ['on', 'off'] as const) {
       const [slow, still] = [run.acted('slow', edge), run.acted('still', edge)];
       for (const each of [slow, still]) isExact(each);
@@ -25,12 +25,12 @@ describe('faults in nodes', function () {
     }
   });
 
-  it('take turns in one node, in the order of their moments', () => {
+  it('runs faults in the same node in scheduled order', () => {
     const waitedUs = (run.acted('after').from - run.acted('slow').to) / 1000;
     assert.ok(waitedUs >= 0 && waitedUs < 200, String(waitedUs));
   });
 
-  it('of one moment begin together, and so does one in all of its nodes', () => {
+  it('starts simultaneous faults together, and one fault in all of its nodes together', () => {
     const both = run.events.flatMap((event) =>
       event.type === 'node-fault' && event.step === 'both' && event.edge === 'on' ? [event] : [],
     );
@@ -42,7 +42,7 @@ describe('faults in nodes', function () {
     assert.equal(every.readBack, 'left: sleep 1; right: sleep 1');
   });
 
-  it('are done whole or not at all', () => {
+  it('injects a fault completely or not at all', () => {
     const half = run.events.find(
       (event) => event.type === 'node-fault' && event.step === 'half' && event.edge === 'on',
     );
@@ -53,7 +53,7 @@ describe('faults in nodes', function () {
     assert.doesNotMatch(run.said('look'), /10\.0\.0\.77/);
   });
 
-  it('leave nothing', () => {
+  it('undoes everything', () => {
     run.nothingLeft();
   });
 });

@@ -38,7 +38,7 @@ function tcpdump(kind: string, written: object): string {
 }
 
 /** The frames of faults, read by somebody else. */
-describe('crafted frames as tcpdump reads them', () => {
+describe('crafted frames in tcpdump', () => {
   const cases: readonly (readonly [kind: string, written: object, ...says: RegExp[]])[] = [
     ['superior-bpdu', { priority: 4096 },
       /^02:ca:06:00:00:01 > 01:80:c2:00:00:00, 802\.3, length 38: LLC, dsap STP \(0x42\) Individual, ssap STP \(0x42\) Command, ctrl 0x03: STP 802\.1d, Config, Flags \[none\], bridge-id 1000\.02:ca:06:00:00:01\.8001, length \d+ message-age 0\.00s, max-age 20\.00s, hello-time 2\.00s, forwarding-delay 15\.00s root-id 1000\.02:ca:06:00:00:01, root-pathcost 0/],
@@ -63,7 +63,7 @@ describe('crafted frames as tcpdump reads them', () => {
     ['storm', { rate: '1k/s', of: 'arp', size: '64B' }, /length 64: .*Request who-has 0\.0\.0\.0 tell 0\.0\.0\.0/],
   ]; // prettier-ignore
   for (const [kind, written, ...says] of cases) {
-    it(`${kind} ${JSON.stringify(written)}`, () => {
+    it(`decodes ${kind} ${JSON.stringify(written)}`, () => {
       const said = tcpdump(kind, written);
       for (const pattern of says) assert.match(said, pattern);
       assert.doesNotMatch(said, /bad|incorrect|wrong|truncated|\[\|/);

@@ -22,21 +22,21 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
     return then;
   };
 
-  it('are all undone, and everybody is served again', () => {
+  it('undoes all faults, and all clients are served again', () => {
     run.endedWell();
     assert.equal(run.code, 0, run.output);
     assert.deepEqual(run.unheeded(), []);
   });
 
-  it('pause: nobody is answered', () => {
+  it('pause leaves requests unanswered', () => {
     for (const { told, ledger } of requests(1, 1.9)) assert.equal(told, 'unknown', ledger);
   });
 
-  it('disk-slow: a write waits for the disk', () => {
+  it('disk-slow delays writes', () => {
     for (const { t, since, ledger } of requests(6, 7.5)) assert.ok(t - since >= 0.2 * S, ledger);
   });
 
-  it('clock-skew: the hour is another', () => {
+  it('clock-skew shifts the time by an hour', () => {
     const trueS = Number(run.told('true-time'));
     const [redisS] = run.told('redis-time').split('\n').map(Number);
     for (const shownS of [Number(run.told('pg-time')), redisS ?? NaN]) {
@@ -44,7 +44,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
     }
   });
 
-  it('kill and node-stop: who asks is refused, or hears nothing', () => {
+  it('kill and node-stop make requests fail or time out', () => {
     for (const { told, ledger } of requests(20.5, 21.8)) assert.equal(told, 'failed', ledger);
     // who calls a node without power may be through when it is back, at 31 s
     for (const { told, t, ledger } of requests(29.5, 30.8)) {
@@ -52,7 +52,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
     }
   });
 
-  it('disk-full: no table is made, and no snapshot', () => {
+  it('disk-full prevents new tables and snapshots', () => {
     assert.match(run.told('pg-full'), /No space left on device/);
     assert.match(run.told('redis-full'), /^ERR/);
   });

@@ -8,10 +8,10 @@ const lab = fileURLToPath(new URL('../../../labs/two-nodes/two-nodes.clab.yml', 
 const ONCE = '#!/bin/sh\n[ -e /tmp/been ] && sleep 2 && exit\ntouch /tmp/been\nsleep 600\n';
 const START = `printf '${ONCE.replaceAll('\n', '\\n')}' >/tmp/once; chmod +x /tmp/once; /tmp/once </dev/null >/dev/null 2>&1 &`;
 
-describe('a program that a fault has ended', function () {
+describe('a restarted program', function () {
   this.timeout(600_000);
 
-  it('does not run again when it ends soon after it was started again', () => {
+  it('fails the run if it exits soon after the restart', () => {
     const run = new RunEvents({
       name: 'ends-again',
       lab,

@@ -203,12 +203,12 @@ const silent = (rows: Heard, slot: number): readonly Sort[] =>
 const sorted = (sorts: readonly Sort[]): readonly Sort[] => [...sorts].sort();
 
 export const frameClasses: MeasuredScenario = {
-  name: 'classes of frames',
+  name: 'frame classes',
   scenario,
   measures: [
     {
       kind: 'drop',
-      about: 'without a fault tcpdump hears every sort, from daemons of FRR, keepalived, a bridge',
+      about: 'tcpdump sees every frame type without a fault',
       check: (run) => {
         for (let slot = 0; slot < QUIET_SLOTS; slot++) {
           assert.deepEqual(silent(heard(run, 'toward'), slot), []);
@@ -221,7 +221,7 @@ export const frameClasses: MeasuredScenario = {
       return [
         {
           kind: 'drop',
-          about: `${name}, one way: tcpdump misses these and no others, and hears them the other way`,
+          about: `${name}, one way: tcpdump misses only these frames, and sees them in the other direction`,
           check: (run: RunEvents): void => {
             assert.deepEqual(sorted(silent(heard(run, 'toward'), slot)), sorted(inside));
             const back = silent(heard(run, 'back'), slot);
@@ -231,7 +231,7 @@ export const frameClasses: MeasuredScenario = {
         },
         {
           kind: 'impair',
-          about: `${name}, both ways: tcpdump misses these and no others`,
+          about: `${name}, both ways: tcpdump misses only these frames`,
           check: (run: RunEvents): void => {
             const toward = [...inside, ...unsaid];
             assert.deepEqual(sorted(silent(heard(run, 'toward'), slot + 1)), sorted(toward));

@@ -26,7 +26,7 @@ describe('a fault without effect', function () {
       ['idle', /^zebra on r1 made no sync call/],
       ['unheard', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],
     ] as const) {
-      it(`is said of: ${step}`, () => {
+      it(`reports the reason for step ${step}`, () => {
         const { unheeded = [] } = run.acted(step, 'off');
         assert.equal(unheeded.length, 1);
         assert.match(unheeded[0] ?? '', reason);
@@ -34,7 +34,7 @@ describe('a fault without effect', function () {
       });
     }
 
-    it('is refused where the process ignores the signal', () => {
+    it('fails the injection if the process ignores the signal', () => {
       const immune = run.events.find(
         (event) => event.type === 'node-fault' && event.step === 'immune',
       );
@@ -43,7 +43,7 @@ describe('a fault without effect', function () {
     });
   });
 
-  it('on a wire is told from one that is believed', () => {
+  it('distinguishes ignored frames from accepted frames on a link', () => {
     const run = new RunEvents('not-believed.yml');
     assert.equal(run.code, 2, run.output);
     const heeded = run.events.flatMap((event) =>

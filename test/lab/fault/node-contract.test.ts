@@ -22,7 +22,7 @@ const kinds = [
 ];
 
 /** Every kind, that of the guide among them, in a lab of two real routers, on the host's kernel and by its clock. */
-describe('faults that act in nodes keep the contract', function () {
+describe('node fault contract', function () {
   const results = new Map<string, Result>();
 
   before(async function () {

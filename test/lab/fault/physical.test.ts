@@ -11,7 +11,7 @@ import { wires } from './wires.ts';
 const scenarios = [wires, frameClasses, protocols, processes, services];
 
 /** What faults really do, in the embedded kernel, as tools see it that are not ours. */
-describe('faults, measured by others', function () {
+describe('fault effects measured by independent tools', function () {
   this.timeout(600_000);
   const injected = new Set<string>();
 
@@ -23,11 +23,11 @@ describe('faults, measured by others', function () {
         for (const kind of run.injectedKinds()) injected.add(kind);
       });
 
-      it('ends well', () => {
+      it('completes without errors', () => {
         run.endedWell();
       });
 
-      it('is heeded', () => {
+      it('reports no fault without an effect', () => {
         assert.deepEqual(run.unheeded(), []);
       });
 
@@ -39,16 +39,16 @@ describe('faults, measured by others', function () {
     });
   }
 
-  describe('of every kind in the registry', () => {
+  describe('coverage of the fault registry', () => {
     const measured = new Set(scenarios.flatMap(({ measures }) => measures.map(({ kind }) => kind)));
     for (const kind of Object.keys(faultKinds)) {
       it(kind, () => {
-        assert.ok(measured.has(kind), `nothing but our own counters has seen what ${kind} does`);
+        assert.ok(measured.has(kind), `no independent tool measures ${kind}`);
         assert.ok(injected.has(kind), `${kind} was not injected in any of these runs`);
       });
     }
 
-    it('and of every class of frames', () => {
+    it('covers every frame class', () => {
       const names = [...CLASS_CASES.map(({ name }) => name), ...Object.keys(PROTOCOL_WORDS)];
       for (const protocol of PROTOCOL_CLASSES) assert.ok(names.includes(protocol), protocol);
     });

@@ -10,7 +10,7 @@ export const processes: MeasuredScenario = {
   measures: [
     {
       kind: 'kill',
-      about: 'no such process, its peer takes over, and it is started again at the end',
+      about: 'the process exits, its peer takes over, and it restarts at the end',
       check: (run) => {
         assert.match(
           run.acted('killed').readBack,
@@ -25,7 +25,7 @@ export const processes: MeasuredScenario = {
     },
     {
       kind: 'clock-skew',
-      about: 'what a daemon logs is thirty days ahead meanwhile, and right again afterwards',
+      about: "the daemon's log is thirty days ahead during the fault, and correct afterwards",
       check: (run) => {
         const log = run.logs.get('r2/keepalived') ?? '';
         const masters = log.split('\n').filter((line) => line.includes('Entering MASTER STATE'));
@@ -35,7 +35,7 @@ export const processes: MeasuredScenario = {
     },
     {
       kind: 'pause',
-      about: 'it says nothing and forgets nothing, so that there are two masters',
+      about: 'the daemon is silent but keeps its address, so there are two masters',
       check: (run) => {
         assert.match(run.acted('paused').readBack, /paused \(cgroup freezer\)$/);
         assert.match(run.said('paused-cpu'), /\b0 packets captured/);
@@ -48,7 +48,7 @@ export const processes: MeasuredScenario = {
     },
     {
       kind: 'restart',
-      about: 'another process',
+      about: 'the daemon has a new PID',
       check: (run) => {
         assert.match(run.said('before-restart'), /^\d+ \d+$/);
         assert.match(run.said('after-restart'), /^\d+ \d+$/);
@@ -57,7 +57,7 @@ export const processes: MeasuredScenario = {
     },
     {
       kind: 'node-stop',
-      about: 'it answers nobody, its link is kept and has no carrier at the far end',
+      about: "the node does not answer, and its peer's interface has no carrier",
       check: (run) => {
         assert.match(
           run.acted('off').readBack,
@@ -72,7 +72,7 @@ export const processes: MeasuredScenario = {
     },
     {
       kind: 'node-pause',
-      about: 'it answers nobody, and the far end sees carrier',
+      about: 'the node does not answer, and its peer keeps carrier',
       check: (run) => {
         assert.match(run.said('still-ping'), /unreachable/);
         assert.match(run.said('still-switch'), /eth1@\S+ +UP .*LOWER_UP/);

@@ -12,7 +12,7 @@ const NO_NEIGHBOR = ['router bgp 65001', 'no neighbor 10.9.9.9 shutdown'];
 
 const SHOW = { node: 'r1', argv: ['vtysh', '-c', 'show running-config'], undo: [] };
 
-describe('lines for FRR of which one is refused', function () {
+describe('a config fault with a rejected FRR command', function () {
   this.timeout(600_000);
   let run: RunEvents;
 
@@ -47,7 +47,7 @@ describe('lines for FRR of which one is refused', function () {
     ['unknown', /^r1: vtysh rejected 'bandwidht 8': Unknown command$/],
     ['refused', /^r1: vtysh rejected 'neighbor 10\.9\.9\.9 shutdown': Specify remote-as/],
   ] as const) {
-    it(`are not in force: ${step}`, () => {
+    it(`leaves none of its commands applied: ${step}`, () => {
       const acted = run.events.find((event) => event.type === 'node-fault' && event.step === step);
       assert.ok(acted?.type === 'node-fault', run.output);
       assert.equal(acted.problems.length, 1, acted.problems.join('\n'));
@@ -57,7 +57,7 @@ describe('lines for FRR of which one is refused', function () {
     });
   }
 
-  it('make the run inconclusive, and leave nothing behind', () => {
+  it('makes the run inconclusive and leaves nothing behind', () => {
     assert.equal(run.code, 2, run.output);
     assert.match(run.output, /vtysh rejected 'bandwidht 8'/);
     run.nothingLeft();

@@ -95,7 +95,10 @@ export class RunEvents {
     const found = this.events.find(
       (event) => event.type === 'node-fault' && event.step === step && event.edge === edge,
     );
-    assert.ok(found?.type === 'node-fault', `${step} ${edge} did nothing:\n${this.output}`);
+    assert.ok(
+      found?.type === 'node-fault',
+      `${step} ${edge} has no node-fault event:\n${this.output}`,
+    );
     assert.deepEqual(found.problems, [], step);
     return found;
   }
@@ -127,14 +130,14 @@ export class RunEvents {
   /** What an operator's command said (`act`). */
   told(step: string): string {
     const found = this.events.find((event) => event.type === 'act' && event.step === step);
-    assert.ok(found?.type === 'act', `${step} was not done:\n${this.output}`);
+    assert.ok(found?.type === 'act', `${step} did not run:\n${this.output}`);
     return found.output;
   }
 
   /** The frames that met a fault's rule, and those that it took. */
   dose(step: string): { readonly seen: number; readonly hit: number } {
     const found = this.events.find((event) => event.type === 'dose' && event.step === step);
-    assert.ok(found?.type === 'dose', `${step} has no dose`);
+    assert.ok(found?.type === 'dose', `${step} has no verification event`);
     return found;
   }
 }

@@ -15,7 +15,7 @@ export const services: MeasuredScenario = {
   measures: [
     {
       kind: 'exec',
-      about: 'a command does what it does, once',
+      about: 'runs the command once',
       check: (run) => {
         assert.match(run.acted('disk-rm').readBack, /^r1: rm \/run\/fill$/);
         assert.match(run.said('ttl-dig'), /www\.lab/);
@@ -23,7 +23,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'route',
-      about: 'a black hole swallows what is forwarded, and the route stands',
+      about: 'a black hole drops forwarded traffic, and the route remains',
       check: (run) => {
         assert.match(run.said('black-hole-ping'), /unreachable/);
         assert.match(run.said('black-hole-route'), VIA_R2);
@@ -32,7 +32,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'route',
-      about: 'what is withdrawn is gone at the neighbor, and comes back',
+      about: 'a withdrawn prefix disappears at the neighbor, and then returns',
       check: (run) => {
         assert.equal(run.said('withdrawn-route'), '');
         assert.match(run.said('withdrawn-over'), VIA_R2);
@@ -42,7 +42,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'route',
-      about: 'what is leaked is believed by the neighbor, and forgotten',
+      about: 'a leaked prefix appears at the neighbor, and then disappears',
       check: (run) => {
         assert.match(run.said('leaked-route'), VIA_R2);
         assert.equal(run.said('leaked-over'), '');
@@ -50,7 +50,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'config',
-      about: 'lines for FRR act, and their undo is compared with what was',
+      about: 'FRR commands take effect, and the undo restores the configuration',
       check: (run) => {
         assert.equal(run.said('pushed-route'), '');
         assert.match(run.acted('pushed', 'off').readBack, /the configuration is restored/);
@@ -59,7 +59,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'config',
-      about: 'a file is another, and its own again',
+      about: 'a file is replaced and restored',
       check: (run) => {
         assert.equal(run.said('file-cat'), 'nothing=yes');
         assert.equal(run.said('file-over'), 'bgpd=yes');
@@ -67,7 +67,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'bgp-reset',
-      about: 'the session drops, and comes back by itself',
+      about: 'the session drops and reconnects',
       check: (run) => {
         assert.match(run.acted('reset').readBack, /^r1: session with 10\.0\.12\.2 dropped/);
         assert.match(run.said('reset-over'), VIA_R2);
@@ -75,7 +75,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'bgp-reset',
-      about: 'the observer `bgp` has a session while the routes of its neighbour are there',
+      about: "the bgp observer reports a session exactly while the neighbor's routes exist",
       check: (run) => {
         const moments = { pushed: 45, 'pushed-over': 61, 'reset-over': 92, killed: 102, 'killed-over': 118 }; // prettier-ignore
         for (const [step, atS] of Object.entries(moments)) {
@@ -89,7 +89,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'kill',
-      about: 'a daemon that is started again has its configuration',
+      about: 'a restarted daemon has its configuration',
       check: (run) => {
         assert.equal(run.said('killed-route'), '');
         assert.match(run.said('killed-over'), VIA_R2);
@@ -97,7 +97,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'dns',
-      about: 'dig is told what the fault says, of the names that it is about',
+      about: 'dig gets the altered answers, only for the targeted names',
       check: (run) => {
         assert.equal(run.said('wrong-dig'), '10.9.9.9');
         assert.equal(run.said('wrong-other'), '10.0.2.25');
@@ -111,7 +111,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'cpu-pressure',
-      about: 'who asks late in a period waits for the next slice',
+      about: 'a query late in a period waits for the next period',
       check: (run) => {
         assert.ok(queryMs(run, 'cpu-dig') > 500, String(queryMs(run, 'cpu-dig')));
         assert.ok(queryMs(run, 'cpu-over') <= 2);
@@ -121,7 +121,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'disk-full',
-      about: 'dd is told so, after what was left and in this node only',
+      about: 'dd fails when the free space is used up, only in this node',
       check: (run) => {
         assert.match(run.said('disk-dd'), /No space left on device/);
         assert.equal(run.said('disk-size'), '8192');
@@ -133,7 +133,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'disk-slow',
-      about: 'what waits for the disk waits longer',
+      about: 'sync calls take longer',
       check: (run) => {
         const seconds = (step: string): number =>
           Number(/copied, ([\d.e-]+) s/.exec(run.said(step))?.[1]);
@@ -143,7 +143,7 @@ export const services: MeasuredScenario = {
     },
     {
       kind: 'memory-pressure',
-      about: 'dd gets no buffer',
+      about: 'dd cannot allocate its buffer',
       check: (run) => {
         assert.match(run.said('memory-dd'), /memory exhausted/);
         assert.match(run.said('memory-over'), /copied/);

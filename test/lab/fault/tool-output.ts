@@ -18,7 +18,7 @@ export function fping(run: RunEvents, step: string, host = '10.0.0.12'): Fping {
     .find((each) => each.startsWith(`${host} `));
   const [, sent, received] = /= (\d+)\/(\d+)\//.exec(line ?? '') ?? [];
   const [, min, average, max] = /max = ([\d.]+)\/([\d.]+)\/([\d.]+)/.exec(line ?? '') ?? [];
-  assert.ok(sent !== undefined, `${step}: fping said nothing of ${host}: ${run.told(step)}`);
+  assert.ok(sent !== undefined, `${step}: fping has no result for ${host}: ${run.told(step)}`);
   return {
     sent: Number(sent),
     received: Number(received),

@@ -14,7 +14,7 @@ export const wires: MeasuredScenario = {
   measures: [
     {
       kind: 'impair',
-      about: 'delay: fping sees 20 ms twice',
+      about: 'delay: fping measures 20 ms in each direction',
       check: (run) => {
         const { sent, received, min, max } = fping(run, 'late-fping');
         assert.deepEqual([sent, received], [50, 50]);
@@ -23,7 +23,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'jitter, normal: ping sees its mean and standard deviation, and no loss',
+      about: 'normal jitter: ping measures the mean and standard deviation, without loss',
       check: (run) => {
         const rtt = /rtt min\/avg\/max\/mdev = [\d.]+\/([\d.]+)\/[\d.]+\/([\d.]+) ms/;
         const [, mean, deviation] = rtt.exec(run.told('uneven-ping')) ?? [];
@@ -35,7 +35,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'loss: fping misses its share',
+      about: 'loss: fping loses the configured fraction',
       check: (run) => {
         const { sent, received } = fping(run, 'lost-fping');
         assert.equal(sent, 1000);
@@ -44,7 +44,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'duplicate: ping gets its share of answers twice',
+      about: 'duplicate: ping receives the configured fraction of replies twice',
       check: (run) => {
         assert.match(run.told('twice-ping'), /150 received/);
         share(number(run, 'twice-ping', /\+(\d+) duplicates/), 150, 0.2);
@@ -52,7 +52,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'corrupt: fping misses its share, and nstat of the receiver counts wrong checksums',
+      about: 'corrupt: fping loses the configured fraction, and nstat counts checksum errors',
       check: (run) => {
         const lost = 300 - fping(run, 'damaged-fping').received;
         share(lost, 300, 0.2);
@@ -64,7 +64,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'reorder: iperf3 receives datagrams out of order, and all of them',
+      about: 'reorder: iperf3 receives all datagrams, some out of order',
       check: (run) => {
         // late are those that are delayed and whose next one is not; five standard deviations, neighbours are not both late
         const late = number(run, 'overtaken-iperf3', /(\d+) datagrams received out-of-order/);
@@ -76,7 +76,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'rate and limit: iperf3 gets a megabit through, fping waits for the whole queue',
+      about: 'rate and limit: iperf3 measures 1 Mbit/s, and fping waits for a full queue',
       check: (run) => {
         // 958 bytes of data in frames of 1000, which the rate counts
         const rate = number(run, 'narrow-iperf3', /([\d.]+) Kbits\/sec .*receiver/);
@@ -87,7 +87,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'slot: what fping sends waits for the next slot, half of one on average',
+      about: 'slot: fping waits half a slot on average',
       check: (run) => {
         const { received, average, max } = fping(run, 'slotted-fping');
         assert.equal(received, 150);
@@ -96,7 +96,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'impair',
-      about: 'loss under TCP: each lost segment is one retransmission, none is a local error',
+      about: 'loss with TCP: each drop causes one retransmission and no local error',
       check: (run) => {
         const { seen, hit } = run.dose('tcp');
         const again = (counter: string): number =>
@@ -116,7 +116,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'refuse',
-      about: 'new connections: bash is told so at once, iperf3 goes on with its own',
+      about: 'new connections: bash is refused immediately, while iperf3 keeps its connection',
       check: (run) => {
         assert.match(run.told('refused-bash'), /Connection refused/);
         near(number(run, 'old-iperf3', /([\d.]+) Mbits\/sec +receiver/), 1, 0.1);
@@ -124,14 +124,14 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'drop',
-      about: 'new connections: bash waits in vain',
+      about: 'new connections: bash gets no response',
       check: (run) => {
         assert.equal(run.told('unopened-bash'), '');
       },
     },
     {
       kind: 'drop',
-      about: 'large packets only: fping of 84 bytes passes, fping of 1228 does not',
+      about: 'large packets only: an 84-byte fping passes, and a 1228-byte fping does not',
       check: (run) => {
         assert.equal(fping(run, 'mtu-small').received, 5);
         assert.equal(fping(run, 'mtu-large').received, 0);
@@ -139,7 +139,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'black-hole',
-      about: 'fping gets nothing, and ip shows carrier at both ends',
+      about: 'fping gets no replies, and ip shows carrier at both ends',
       check: (run) => {
         const { sent, received } = fping(run, 'hole-fping');
         assert.deepEqual([sent, received], [10, 0]);
@@ -156,7 +156,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'admin-down',
-      about: 'ip shows the interface shut, no carrier at the far end, and its address afterwards',
+      about: 'ip shows the interface down, no carrier at the peer, and the address afterwards',
       check: (run) => {
         assert.match(run.told('shut-h1'), /^eth1@\S+ +DOWN .*<BROADCAST,MULTICAST>/);
         assert.match(run.told('shut-sw-a'), NO_CARRIER);
@@ -165,7 +165,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'partition',
-      about: 'fping reaches its own side, and nobody of the other',
+      about: 'fping reaches only its own side',
       check: (run) => {
         const reached = (step: string, ...last: readonly number[]): readonly number[] =>
           last.filter((byte) => fping(run, step, `10.0.0.${byte}`).received === 5);
@@ -175,7 +175,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'storm',
-      about: 'tcpdump behind two switches counts every frame of three sorts',
+      about: 'tcpdump behind two switches counts every frame of three storm types',
       check: (run) => {
         for (const step of ['flood', 'asking', 'unknown']) {
           assert.equal(captured(run, `${step}-tcpdump`), 500, step);
@@ -184,7 +184,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'superior-bpdu',
-      about: 'tcpdump behind two switches reads another root bridge, and the real one afterwards',
+      about: 'tcpdump behind two switches sees the rogue root, and the real root afterwards',
       check: (run) => {
         const root = (step: string): string | undefined =>
           /root-id (\S+),/.exec(run.told(step))?.[1];
@@ -195,7 +195,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'topology-change',
-      about: 'ip shows the root telling everybody of a change, and no more afterwards',
+      about: "ip shows the root's topology change flag only during the fault",
       check: (run) => {
         const steps = ['changing-before', 'changing-sw-a', 'changing-after'];
         const changes = steps.map((step) => bridge(run, step, 'topology_change'));
@@ -204,7 +204,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'rogue-vrrp',
-      about: 'ip shows the virtual address at neither keepalived, fping gets no answer from it',
+      about: 'neither keepalived has the virtual address, and fping gets no reply from it',
       check: (run) => {
         for (const step of ['rogue-r1', 'rogue-r2']) assert.doesNotMatch(run.told(step), VIP);
         assert.equal(fping(run, 'rogue-fping', '10.0.0.254').received, 0);
@@ -218,7 +218,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'duplicate-ip',
-      about: 'ip shows the wrong neighbor, fping gets no answer; and an answer afterwards',
+      about: 'ip shows the rogue neighbor, and fping gets replies only afterwards',
       check: (run) => {
         assert.match(run.told('twin-r1'), new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE}`));
         assert.equal(fping(run, 'twin-fping').received, 0);
@@ -227,7 +227,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'mac-flapping',
-      about: 'bridge shows the address at another port, and fping gets no answer',
+      about: 'bridge shows the address on another port, and fping gets no reply',
       check: (run) => {
         const port = (step: string, mac: string): string | undefined =>
           new RegExp(`^${mac} dev (\\S+) `, 'm').exec(run.told(step))?.[1];
@@ -239,7 +239,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'loop',
-      about: 'joined ports: bridge shows that spanning tree blocks the better one',
+      about: 'joined ports: bridge shows that spanning tree blocks the better port',
       check: (run) => {
         assert.equal(portState(run, 'ports', 'eth3'), 'forwarding');
         assert.equal(portState(run, 'cable-ports', 'eth3'), 'blocking');
@@ -247,7 +247,7 @@ export const wires: MeasuredScenario = {
     },
     {
       kind: 'loop',
-      about: 'a deaf port: bridge shows it forwarding, tcpdump sees frames go round',
+      about: 'deaf port: bridge shows it forwarding, and tcpdump sees looping frames',
       check: (run) => {
         assert.equal(portState(run, 'ports', 'eth2'), 'blocking');
         assert.equal(portState(run, 'deaf-ports', 'eth2'), 'forwarding');

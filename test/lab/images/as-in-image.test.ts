@@ -52,11 +52,11 @@ recovery: 1s
 
 const INTERFACES = 'auto eth1\niface eth1 inet static\n  address 192.0.2.1/24\n';
 
-describe('files of a node are as its image has them', function () {
+describe('file attributes in a node', function () {
   this.timeout(600_000);
   const work = scratch();
 
-  it('whatever their modes and owners, though they are plain on the disk', function () {
+  it('restores any mode and owner from a plain layer', function () {
     if (process.getuid?.() !== 0) this.skip();
     const program = fileURLToPath(new URL('./programs/as-in-image.ts', import.meta.url));
     const argv = ['--mount', '--propagation', 'private', process.execPath, '--import=tsx', program];
@@ -66,7 +66,7 @@ describe('files of a node are as its image has them', function () {
   });
 
   for (const kernel of ['host', 'embedded'] as const) {
-    it(`so that users may run what is root's, on the kernel: ${kernel}`, async function () {
+    it(`supports setuid programs and capabilities on the ${kernel} kernel`, async function () {
       const found = kernel === 'host' ? hostIsolation() : await findKernel();
       if (found === undefined) this.skip();
       writeFileSync(join(work.path(), 'lab.clab.yml'), LAB);
@@ -84,7 +84,7 @@ describe('files of a node are as its image has them', function () {
       assert.match(said, / 1 received/, 'a program with a capability');
       assert.doesNotMatch(said, /chaos-attributes/);
       const alpine = join(work.path(), 'out', 'logs', 'alpine', 'exec.log');
-      assert.match(readFileSync(alpine, 'utf8'), /^of busybox$/m, 'the shell of Alpine');
+      assert.match(readFileSync(alpine, 'utf8'), /^of busybox$/m, "Alpine's shell");
     });
   }
 });

@@ -57,7 +57,7 @@ describe('packages from a Debian mirror that changes', function () {
 
   const optIn = () => ({ CHAOS_DEBIAN_SNAPSHOT: server.url });
 
-  it('upgrades a package of the image only if a new package needs that', async () => {
+  it('upgrades a package of the image only if a new package needs it', async () => {
     const other = server.deb('other', '1', { Depends: 'lib' });
     server.publish({ main: [other], security: [lib[2], tool[2]] });
     const image = { installed: [lib[1]], builtIn: [lib[1], tool[1]] };
@@ -85,14 +85,14 @@ describe('packages from a Debian mirror that changes', function () {
     });
   });
 
-  it('rejects another file of a locked version', async () => {
+  it('rejects a different file with a locked version', async () => {
     server.publish({ main: [lib[1]] });
     const lab = [{ ...lib[1], sha256: 'a'.repeat(64) }];
     await assert.rejects(add(['lib'], { lab }), /do not match their locked checksums/);
   });
 
-  describe('with the opt-in to snapshots', () => {
-    it('asks for no snapshot while the mirror has the locked versions', async () => {
+  describe('in snapshot mode', () => {
+    it('requests no snapshot while the mirror has the locked versions', async () => {
       server.publish({ main: [lib[1]], security: [lib[2]] });
       assert.deepEqual(await add(['lib'], { builtIn: [lib[1]], env: optIn() }), ['lib 1']);
       assert.ok(!server.requests.some((request) => request.startsWith('/archive')));

@@ -22,7 +22,7 @@ import { startRegistry, startStallingWire, type Registry } from './registry.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 
-describe('images of other people', function () {
+describe('foreign images', function () {
   this.timeout(600_000);
   let work: string;
   let layout: string;
@@ -76,7 +76,7 @@ describe('images of other people', function () {
     return list.filter(({ release }) => release === '').map((image) => image.name);
   };
 
-  it('are pulled by tag and digest, and with layers that umoci does not read', () => {
+  it('pulls by tag and digest, including layers that umoci cannot read', () => {
     const { env } = newCache();
     const zstd = join(work, 'zstd');
     const tag = name.replace(/7$/, 'zstd');
@@ -99,7 +99,7 @@ describe('images of other people', function () {
     assert.deepEqual(imagesIn(env), [pinned]);
   });
 
-  it('are pulled, run as they say, and deleted', () => {
+  it('pulls, runs and removes an image', () => {
     const { env, store } = newCache();
     const pulled = chaos(['images', 'pull', name], work, { env });
     assert.equal(pulled.code, 0, pulled.stderr);
@@ -138,7 +138,7 @@ describe('images of other people', function () {
     assert.deepEqual(readdirSync(join(store, 'layers')), []);
   });
 
-  it('are taken from an archive of docker save, and from a layout, with the same digest', () => {
+  it('imports a docker save archive and an OCI layout with the same digest', () => {
     const archive = join(work, 'saved.tar');
     skopeo('copy', `oci:${layout}:7`, `docker-archive:${archive}:acme/box:7`);
     const digests = [archive, layout].map((path) => {
@@ -153,7 +153,7 @@ describe('images of other people', function () {
     assert.deepEqual(digests[0], digests[1]);
   });
 
-  it('are refused when they are for another kind of machine', () => {
+  it('rejects an image for another architecture', () => {
     const other = name.replace(/7$/, 'other');
     changeAndPush(other, 'config', '--architecture', 's390x');
     const { env, store } = newCache();
@@ -163,7 +163,7 @@ describe('images of other people', function () {
     assertEmpty(store, env);
   });
 
-  it('are refused when a blob is not what its digest says', () => {
+  it('rejects a blob that does not match its digest', () => {
     const copy = join(work, 'changed');
     execFileSync('cp', ['-r', layout, copy]);
     const blobs = join(copy, 'blobs', 'sha256');
@@ -181,7 +181,7 @@ describe('images of other people', function () {
   });
 
   for (const signal of ['SIGINT', 'SIGKILL'] as const) {
-    it(`leave nothing when a pull is ended by ${signal}`, async () => {
+    it(`leaves nothing behind when a pull is stopped by ${signal}`, async () => {
       const wire = await startStallingWire(registry.port, 200_000);
       const { env, store } = newCache();
       const stalled = name.replace(/:\d+\//, `:${String(wire.port)}/`);
@@ -203,7 +203,7 @@ describe('images of other people', function () {
     });
   }
 
-  it('leave nothing when the disk is full', () => {
+  it('leaves nothing behind when the disk is full', () => {
     const { env, store } = newCache();
     mkdirSync(store, { recursive: true });
     const script = 'mount -t tmpfs -o size=2m tmpfs "$0" && "$@"; code=$?; ls "$0"/*; exit $code';

@@ -8,7 +8,7 @@ import { images } from '../../../src/service/registry.ts';
 const REPLACED = /^\/etc\/frr\/(?:daemons|frr\.conf|vtysh\.conf|support_bundle_commands\.conf)$/;
 
 describe('private directories of built-in images', () => {
-  it('hide no file that a package installed', function () {
+  it('hides no file that a package installed', function () {
     const trees = storedTrees(process.env).filter(({ name }) => Object.hasOwn(images, name));
     if (trees.length === 0) this.skip();
     const hidden = trees.flatMap(({ name, release, layers }) =>

@@ -25,7 +25,7 @@ import { scratch } from '../../scratch.ts';
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 const NOBODY = 65_534;
 
-describe('the store of images', () => {
+describe('image store', () => {
   const work = scratch();
 
   before(function () {
@@ -84,7 +84,7 @@ describe('the store of images', () => {
     }
   };
 
-  it('has layers of an earlier version made plain when there is nothing else to do, unless somebody stands on them', async () => {
+  it('converts unused legacy layers, even if nothing needs building', async () => {
     const base = keepOld('base', 'ours');
     const used = keepOld('acme/used', 'in use');
     const changed = keepOld('acme/changed', 'another text');
@@ -104,7 +104,7 @@ describe('the store of images', () => {
     assertHarmless(0);
   });
 
-  it('is for every user whatever the umask of root is, and changed by nobody else', () => {
+  it("is readable by all users regardless of root's umask, and writable only by its owner", () => {
     const digest = writeLayer(join(work.path(), 'layer'), 'tool');
     execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
     const file = archiveOf(treeOf('acme/tool:1', digest));
@@ -129,13 +129,17 @@ describe('the store of images', () => {
     }
   });
 
-  it('gives an archive whose images a user has who can make none', () => {
+  it('exports an archive that a user without build privileges can import', () => {
     const digest = keepOld('acme/tool:1', 'tool');
     const file = join(work.path(), 'images.tar');
     const env = environment();
     const exported = chaos(['images', 'export', file, 'acme/tool:1'], work.path(), { env });
     assert.equal(exported.code, 0, exported.stderr);
-    assert.equal(existsSync(store('layers', digest, ATTRIBUTES_FILE)), false, 'it is only read');
+    assert.equal(
+      existsSync(store('layers', digest, ATTRIBUTES_FILE)),
+      false,
+      'an export does not change the store',
+    );
     execFileSync('rm', ['-r', store()]);
     for (const path of [work.path(), join(work.path(), 'cache')]) chownSync(path, NOBODY, NOBODY);
     execFileSync('chown', ['-R', String(NOBODY), join(work.path(), 'cache')]);
@@ -149,7 +153,7 @@ describe('the store of images', () => {
     assertHarmless(NOBODY);
   });
 
-  it('says which image one of an archive replaces', () => {
+  it('reports the image that an import replaces', () => {
     const before = keepOld('acme/tool:1', 'before');
     const digest = writeLayer(join(work.path(), 'layer'), 'after');
     execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
@@ -191,7 +195,7 @@ describe('the store of images', () => {
     ],
   ];
   for (const [what, message, spoil] of refused) {
-    it(`refuses ${what}`, () => {
+    it(`rejects ${what}`, () => {
       const digest = writeLayer(join(work.path(), 'layer'), 'tool');
       execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
       spoil(digest);

@@ -29,7 +29,7 @@ describe('a run while the embedded kernel is being built', function () {
   before(function () {
     out = mkdtempSync(join(tmpdir(), 'before-the-kernel-'));
     if (process.getuid?.() === 0) return;
-    assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'it takes root to mount');
+    assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'mounting needs root');
     this.skip();
   });
 
@@ -46,7 +46,7 @@ describe('a run while the embedded kernel is being built', function () {
     return { status, said: stdout + stderr };
   }
 
-  it("is done on the host's kernel where that takes less time, and says why", () => {
+  it('uses the host kernel when that is faster, and gives the reason', () => {
     const { status, said } = whileBuilding(
       '"$NODE" "$MAIN" run scenarios/vrrp-silent-cut.yml --out "$OUT/run"',
     );
@@ -54,7 +54,7 @@ describe('a run while the embedded kernel is being built', function () {
     assert.match(said, /; host kernel, real time: the embedded kernel is still being built/u);
   });
 
-  it('waits for a kernel that was asked for, but not for a build that was killed', () => {
+  it('waits for a requested kernel, but not for a build that was killed', () => {
     const { status, said } = whileBuilding(`
       "$NODE" "$MAIN" run scenarios/two-nodes.yml --kernel embedded --out "$OUT/none" 2>"$OUT/said" &
       run=$!

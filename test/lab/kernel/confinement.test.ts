@@ -36,7 +36,7 @@ describe('the process of the embedded kernel', function () {
   /** What a shell in the guest says; the machine's root directory is mounted at /mnt there. */
   async function inGuest(script: string, confinedTo: string): Promise<string> {
     const kernel = await findKernel();
-    assert.ok(kernel?.warp, 'there is no embedded kernel of ours: chaos kernel build');
+    assert.ok(kernel?.warp, 'no built kernel was found: run chaos kernel build');
     const program = join(base, 'readable', 'script');
     writeFileSync(program, `${script}\necho o >/proc/sysrq-trigger\nsleep 9\n`);
     const child = spawn(
@@ -65,7 +65,7 @@ describe('the process of the embedded kernel', function () {
 
   const system = ['r/bin', 'r/lib', 'r/lib64', 'r/usr', 'r/etc', 'w/dev/null'];
 
-  it('reads and writes what was given to it, and nothing else', async () => {
+  it('reads and writes only the allowed paths', async () => {
     const script = `
       cat readable/file given/file secret/file
       echo new >given/new; mkdir given/below; mv given/new given/newer
@@ -84,7 +84,7 @@ describe('the process of the embedded kernel', function () {
       assert.notEqual(lstatSync(join(base, name)).mode & 0o777, 0o777);
   });
 
-  it('without its limits it could: they are what holds', async () => {
+  it('can access other paths without the confinement', async () => {
     const said = await inGuest('cat secret/file; ln -s /etc/passwd given/link', 'w/');
     assert.match(said, /^text of secret$/m);
     assert.throws(() => statSync(join(base, 'given/link')), { code: 'ENOENT' });

@@ -14,7 +14,7 @@ import { modulesDirectory, packageRoot } from '../../../src/kernel/places.ts';
 const PROGRAMS = join('test', 'lab', 'kernel', 'programs');
 const SKIPPED = new Set(['node_modules', 'reports', '.git', 'coverage']);
 
-describe('the warp clock repeats', function () {
+describe('determinism of the warp clock', function () {
   this.timeout(600_000);
   const made: string[] = [];
 
@@ -48,12 +48,12 @@ describe('the warp clock repeats', function () {
 
   let reference = '';
 
-  it('with the same seed, from another run directory', async () => {
+  it('repeats with the same seed in another run directory', async () => {
     reference = await digest(1, packageRoot, scratch());
     assert.equal(await digest(1, packageRoot, scratch(tmpdir(), 'a-longer-name-')), reference);
   });
 
-  it('with junk from others in /tmp, /var/tmp and at home', async () => {
+  it('repeats with unrelated files in /tmp, /var/tmp and the home directory', async () => {
     for (const at of [tmpdir(), '/var/tmp', homedir()]) {
       const junk = scratch(at, 'junk-');
       for (let n = 0; n < 50; n++) writeFileSync(join(junk, `file-${n}`), 'x'.repeat(1000 * n));
@@ -61,7 +61,7 @@ describe('the warp clock repeats', function () {
     assert.equal(await digest(1, packageRoot, scratch()), reference);
   });
 
-  it('from another checkout, whose path is longer', async () => {
+  it('repeats from another checkout with a longer path', async () => {
     const checkout = join(scratch(), 'somewhere', 'else', 'far', 'away', 'checkout');
     mkdirSync(checkout, { recursive: true });
     cpSync(packageRoot, checkout, {
@@ -72,7 +72,7 @@ describe('the warp clock repeats', function () {
     assert.equal(await digest(1, checkout, scratch()), reference);
   });
 
-  it('and differs with another seed', async () => {
+  it('differs with another seed', async () => {
     assert.notEqual(await digest(2, packageRoot, scratch()), reference);
   });
 });

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** Whoever wrote the lab is root in its nodes: of this machine that gives nothing. */
-describe('out of a node of the embedded kernel', function () {
+describe('a node in the embedded kernel', function () {
   this.timeout(600_000);
   let out = '';
   let answers: Readonly<Record<string, unknown>> = {};
@@ -35,26 +35,26 @@ describe('out of a node of the embedded kernel', function () {
     return [...new Set(found.map(([, answer]) => answer))];
   }
 
-  it('no directory of the machine can be mounted', () => {
+  it('cannot mount host directories', () => {
     assert.deepEqual(answersOf(/^hostfs/), ['ENODEV']);
   });
 
-  it('no file of the machine is a disk, and its memory is none', () => {
+  it('cannot open host files as disks, or the memory device', () => {
     assert.deepEqual(answersOf(/^disk/), ['ENXIO']);
     assert.deepEqual(answersOf(/^memory/), ['ENXIO']);
   });
 
-  it('nobody speaks in the place of the engine', () => {
+  it("cannot write to the engine's console", () => {
     assert.deepEqual(answersOf(/^(console|system console)/), ['EIO']);
     assert.deepEqual(answersOf(/^terminal/), ['ENXIO']);
   });
 
-  it('the kernel loads nothing, and starts no program for a node', () => {
+  it('cannot make the kernel load modules or start programs', () => {
     assert.deepEqual(answersOf(/^module/), ['EPERM']);
     assert.ok(!existsSync(join(out, 'from-a-node')));
   });
 
-  it('nothing of the engine is in sight', () => {
+  it("cannot see the engine's processes, mounts, files or variables", () => {
     assert.deepEqual(answers['processes'], ['init', 'python3']);
     assert.ok(!(answers['mounted'] as readonly string[]).includes('hostfs'));
     assert.deepEqual(answers['open'], [0, 1, 2]);
@@ -64,7 +64,7 @@ describe('out of a node of the embedded kernel', function () {
     );
   });
 
-  it('and in it the network is configured as in a container on a kernel of Debian', () => {
+  it('can configure its network like a container on a Debian kernel', () => {
     const said = readFileSync(join(out, 'logs/other/exec.log'), 'utf8');
     assert.equal(said.match(/^done: /gm)?.length, 18, said);
     assert.doesNotMatch(said, /^refused: /m);

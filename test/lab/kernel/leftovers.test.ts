@@ -102,7 +102,7 @@ async function killedOnce(
     if (kind !== 'starter') scene.starter.kill('SIGKILL');
     assert.deepEqual(await scene.group.remaining(), [], `processes left: ${where}`);
     const after = [machine.fingerprint(), inCache()];
-    assert.deepEqual(after, before, `the machine is not as it was: ${where}`);
+    assert.deepEqual(after, before, `the machine state has changed: ${where}`);
     assert.deepEqual(readdirSync(scene.runDirectory), ['stubborn.mjs'], `run directory: ${where}`);
   } finally {
     scene.group.kill();
@@ -111,7 +111,7 @@ async function killedOnce(
   }
 }
 
-describe('what a killed sandbox leaves behind', function () {
+describe('a killed sandbox', function () {
   this.timeout(INSTANTS * 30_000);
 
   let cache = '';
@@ -139,7 +139,7 @@ describe('what a killed sandbox leaves behind', function () {
     ['an ordinary user', NOBODY, Math.ceil(INSTANTS / 3)],
   ] as const)
     for (const kernel of ['host', 'embedded'] as const)
-      it(`nothing, at ${instants} instants: ${kernel}, as ${who}`, async function () {
+      it(`leaves nothing behind at ${instants} kill times: ${kernel}, as ${who}`, async function () {
         if (user === NOBODY && kernel === 'host' && !userNamespaces()) this.skip();
         assert(machine !== undefined);
         for (let n = 0; n < instants; n++) {

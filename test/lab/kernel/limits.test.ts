@@ -9,7 +9,7 @@ import { scratch } from '../../scratch.ts';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
-describe('limits of a user', function () {
+describe('resource limits', function () {
   this.timeout(600_000);
   const directory = scratch();
 
@@ -32,7 +32,7 @@ describe('limits of a user', function () {
     ['ulimit -n 140', /needs \d+ open files, but ulimit -Hn allows only 140/],
   ] as const;
   for (const [limit, says] of limits)
-    it(`${limit}: known before the start, and to doctor`, () => {
+    it(`${limit} is reported before the run starts, and by doctor`, () => {
       const scenario = join(root, 'scenarios/two-nodes.yml');
       const { status, stderr } = under(limit, 'run', scenario, '--quiet', '--out', 'run');
       assert.equal(status, 69, String(stderr));
@@ -41,7 +41,7 @@ describe('limits of a user', function () {
       assert.match(String(under(limit, 'doctor', scenario).stdout), says);
     });
 
-  it('is out of memory where nodes write more than there is, and says so', () => {
+  it('reports out of memory when nodes write more than the guest has', () => {
     const lines = ['left', 'right'].map(
       (name) => `    ${name}: { exec: [sh -c "head -c 1000M /dev/zero >/tmp/data"] }`,
     );

@@ -66,7 +66,7 @@ for (const [kernel, clock] of KINDS)
       return { sandbox, line };
     }
 
-    it('runs the module, hears two words, and passes its exit code on', async () => {
+    it('runs the module, delivers two lines to it, and returns its exit code', async () => {
       const { sandbox, line } = await start();
       const seen = JSON.parse(await line(0)) as Seen;
       const at = kernel === 'host' ? runDirectory : '/run-dir';
@@ -83,7 +83,7 @@ for (const [kernel, clock] of KINDS)
       assert.match(sandbox.output(), /^this is no message$/m);
     });
 
-    it('ends when it is killed, and what was written stays', async () => {
+    it('exits when killed, and keeps the files that it wrote', async () => {
       const { sandbox, line } = await start();
       await line(1);
       sandbox.kill();
@@ -92,7 +92,7 @@ for (const [kernel, clock] of KINDS)
     });
 
     if (kernel === 'embedded')
-      it('shows nothing that others left, and changes nothing of the host', async () => {
+      it('sees no leftover files, and does not modify the host', async () => {
         const { sandbox, line } = await start();
         const seen = JSON.parse(await line(0)) as Seen;
         sandbox.kill();

@@ -34,7 +34,7 @@ async function run(
   }
 }
 
-describe('lab time that stands still', function () {
+describe('stall detection', function () {
   this.timeout(600_000);
 
   before(async function () {
@@ -49,13 +49,13 @@ describe('lab time that stands still', function () {
     assert.equal(exit.code, null);
   });
 
-  it('does not stand still where frames go round, not even on links without a rate', async () => {
+  it('does not stall in a forwarding loop, even on links without a rate limit', async () => {
     // a second of it is seconds of work on a busy machine
     const { exit, lines } = await run('storm.mjs', 120_000);
     assert.deepEqual(exit, { code: 0, signal: null, stall: null });
     const { frames, beats } = JSON.parse(lines.at(-1) ?? '{}') as { frames: number; beats: number };
     assert.equal(beats, 3);
     // a million a second at most, of which each port sees its share
-    assert.ok(frames > 100_000, `${frames} frames in 3 s: nothing went round`);
+    assert.ok(frames > 100_000, `only ${frames} frames in 3 s: there was no loop`);
   });
 });

@@ -10,7 +10,7 @@ interface Report {
 }
 
 /** The machine's daemon and one of a run's own on the machine's kernel; the embedded kernel plays the machine. */
-describe('where the Docker of a lab runs', function () {
+describe('the choice of Docker daemon', function () {
   this.timeout(600_000);
   const machine = machineForSuite();
 
@@ -18,7 +18,7 @@ describe('where the Docker of a lab runs', function () {
     return JSON.parse(await machine().read(`${directory}/report.json`)) as Report;
   }
 
-  it('makes no difference to a verdict, and leaves nothing', async () => {
+  it('does not change the result, and leaves nothing behind', async () => {
     const before = await machine().look();
     const ways = {
       netns: ['--kernel', 'host'],
@@ -46,7 +46,7 @@ describe('where the Docker of a lab runs', function () {
     assert.deepEqual(outcomes['host'], outcomes['netns']);
   });
 
-  it('has room for two runs at once in the machine’s daemon', async () => {
+  it("allows two concurrent runs in the machine's daemon", async () => {
     const before = await machine().look();
     const begin = (directory: string): ReturnType<MachineWithDocker['beginRun']> =>
       machine().beginRun(SCENARIO, '--seed', '1', '--out', directory, ...CONTAINERS);
@@ -70,7 +70,7 @@ describe('where the Docker of a lab runs', function () {
     assert.deepEqual(await machine().look(), before);
   });
 
-  it('takes what is deployed away when a run fails or is interrupted', async () => {
+  it('removes the deployed containers when a run is interrupted', async () => {
     const before = await machine().look();
     const running = machine().beginRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
     await running.says(/starting 2 nodes/);

@@ -15,7 +15,7 @@ interface LastRecord {
 const GONE_WITHIN_MS = 120_000;
 
 /** Nobody of a run is left to take away what it has in the machine's Docker: its watchdog does. */
-describe('kill -9 of a run with the machine’s Docker, in a fault', function () {
+describe("kill -9 during a fault, with the machine's Docker", function () {
   this.timeout(600_000);
   const machine = machineForSuite();
 
@@ -45,7 +45,7 @@ describe('kill -9 of a run with the machine’s Docker, in a fault', function ()
   for (const [name, words] of Object.entries(victims)) {
     // then the engine ends by itself, and the watchdog alone does the rest
     const isAlone = name === 'the runner';
-    it(`${name}: nothing is left`, async () => {
+    it(`leaves nothing behind after killing ${name}`, async () => {
       const before = await machine().look();
       const run = machine().beginRun(...ARGUMENTS);
       await run.says(/lossy on/);

@@ -5,7 +5,7 @@ const LAB = 'test/lab/machine/foreign.clab.yml';
 const OURS = 'labs/two-nodes/two-nodes.clab.yml';
 
 /** `chaos lab up|exec|list|down` with containers; the embedded kernel plays the machine. */
-describe('labs of containers worked with by hand', function () {
+describe('chaos lab commands with containers', function () {
   this.timeout(600_000);
   const machine = machineForSuite();
 
@@ -19,7 +19,7 @@ describe('labs of containers worked with by hand', function () {
     ...['lab', 'up', '-d', lab, '--driver', 'containerlab', ...more],
   ];
 
-  it('says which images the machine’s Docker has not, and what to do', async () => {
+  it("lists the images that the machine's Docker lacks, with a hint", async () => {
     const before = await machine().look();
     const { code, output } = await machine().chaos(...up(LAB));
     assert.equal(code, 2, output);
@@ -32,7 +32,7 @@ describe('labs of containers worked with by hand', function () {
     assert.deepEqual((await machine().look())['containers'], before['containers']);
   });
 
-  it('runs images that are there as they are', async () => {
+  it('runs existing images unmodified', async () => {
     const own = 'CMD ["sh", "-c", "echo own >/var/tmp/started; exec sleep infinity"]';
     for (const argv of [
       ['docker', 'create', '--name', 'from', 'chaos/linux'],
@@ -54,7 +54,7 @@ describe('labs of containers worked with by hand', function () {
     assert.deepEqual(await machine().look(), { ...before, temporary: ['chaos-labs-0'] });
   });
 
-  it('raises a lab in a Docker of its own', async () => {
+  it('starts a lab in a private Docker daemon', async () => {
     const before = await machine().look();
     await chaos(...up(OURS, '--docker', 'own'));
     assert.deepEqual((await machine().look())['containers'], before['containers']);

@@ -6,7 +6,7 @@ describe('the embedded kernel as a machine with Docker', function () {
   this.timeout(600_000);
   const machine = machineForSuite();
 
-  it('shows what a program has left', async () => {
+  it('shows the leftovers of a program', async () => {
     const before = await machine().look();
     assert.ok(before['images']?.includes('chaos/linux:latest'));
     assert.deepEqual(before['containers'], []);

@@ -28,7 +28,7 @@ timeline: [{ id: cut, at: 1s, for: 1s, black-hole: { link: left~right } }]
 recovery: 1s
 `;
 
-describe('two ordinary users and root at work on one host', function () {
+describe('two ordinary users and root on one host', function () {
   this.timeout(1_200_000);
   let host: SharedHost;
 
@@ -66,7 +66,10 @@ describe('two ordinary users and root at work on one host', function () {
       hostLacks({ netem: false }, abilities()).length === 0 &&
       (await findKernel())?.warp === true;
     if (!able) {
-      assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run it');
+      assert(
+        process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
+        'this machine cannot run the test',
+      );
       this.skip();
     }
     host = await SharedHost.start(users);
@@ -86,7 +89,7 @@ describe('two ordinary users and root at work on one host', function () {
     await host.remove();
   });
 
-  it('each has a lab of the same name, and sees, enters and ends no other', async () => {
+  it('lets each user see, enter and stop only their own lab, although the names are equal', async () => {
     await together((user) => chaos(user, 'lab', 'up', '-d', pathOf(user, 'duo.clab.yml')));
     const pids = await together(async (user) => {
       const [lab, ...others] = await labsOf(user);
@@ -115,7 +118,7 @@ describe('two ordinary users and root at work on one host', function () {
     );
   });
 
-  it('a killed lab is cleaned up by whose it is', async () => {
+  it('lets only the owner clean up a killed lab', async () => {
     const [lab] = await labsOf(ann);
     ok(await host.run(ann, ['kill', '-KILL', String(lab?.pid)]));
     for (const user of [bob, root]) {
@@ -124,7 +127,7 @@ describe('two ordinary users and root at work on one host', function () {
     assert.match((await chaos(ann, 'cleanup')).out, /removed .*chaos-labs\/duo/);
   });
 
-  it('root with the surroundings of a user leaves nothing in his way', async () => {
+  it("leaves no root-owned files when root runs with a user's environment", async () => {
     const kept = { XDG_RUNTIME_DIR: pathOf(ann, 'run'), HOME: pathOf(ann, '') };
     const asAnn = async (...args: readonly string[]): Promise<Ended> =>
       ok(await host.run(root, [process.execPath, '/mnt/dist/cli/main.js', ...args], kept));
@@ -136,7 +139,7 @@ describe('two ordinary users and root at work on one host', function () {
     assert.deepEqual(await labsOf(ann), []);
   });
 
-  it('all run at once into one directory, where each reads the reports of all, and no more', async () => {
+  it("lets all users run into one directory, and read only each other's reports", async () => {
     ok(await host.run(root, ['mkdir', '-m', '1777', 'reports']));
     await together((user) =>
       chaos(user, 'run', pathOf(user, 'duo.yml'), '--kernel', 'embedded', '--quiet'),

@@ -16,7 +16,7 @@ const WITNESSED = [
 ];
 
 for (const seed of witnessSeeds) {
-  describe(`BIRD beside FRR, seed ${seed}`, function () {
+  describe(`BIRD together with FRR, seed ${seed}`, function () {
     this.timeout(600_000);
     let run, events;
     const assertAt = (seconds, expected) => {
@@ -39,7 +39,7 @@ for (const seed of witnessSeeds) {
       events = eventsOf(run.logs[0]);
     });
 
-    it('has the flaps that the daemon has written to its log', () => {
+    it("reports the same flaps as the daemon's log file", () => {
       for (const [what, line, resolutionMs] of WITNESSED) {
         const lines = run.serviceLogs['b1/bird.log'].matchAll(
           new RegExp(`^(\\S+) <TRACE> ${line}$`, 'gm'),
@@ -75,7 +75,7 @@ for (const seed of witnessSeeds) {
       }
     });
 
-    it('tells why a session went', () => {
+    it('reports why a session went down', () => {
       assertAt(3.1, {
         'edge.reason["b1","b2"]': 'bfd',
         'edge.reason["b1","f3"]': 'unreachable',
@@ -85,7 +85,7 @@ for (const seed of witnessSeeds) {
       });
     });
 
-    it('knows nothing of a frozen daemon, and that a dead one has no sessions', () => {
+    it('reports unknown for a frozen daemon, and no sessions for a dead daemon', () => {
       const all = (value) => Object.fromEntries(WITNESSED.map(([signal]) => [signal, value]));
       assertAt(36.1, all(null));
       assertAt(39.9, all(null));
@@ -93,7 +93,7 @@ for (const seed of witnessSeeds) {
       assertAt(53.5, { 'edge.state["b2","b1"]': 'none', 'edge.established': false });
     });
 
-    it('dates each run of SPF as the log does, though BIRD holds such messages back', () => {
+    it('dates each SPF run like the log file, although BIRD delays the echo of these messages', () => {
       const lines = run.serviceLogs['b1/bird.log'].matchAll(
         /^(\S+) <TRACE> four: Starting routing table calculation$/gm,
       );

@@ -67,12 +67,12 @@ function assertCounted(observed, run, node) {
   assert.ok(least <= counted && counted <= most, `bgpd of ${node} counted ${counted}, not ${most}`);
 }
 
-describe('observers of FRR 8.4 and 10.3, against log files, counters and decoded frames', function () {
+describe('observers of FRR 8.4 and 10.3, compared with log files, counters and decoded frames', function () {
   this.timeout(600_000);
   const { path } = scratch();
 
   for (const seed of witnessSeeds) {
-    it(`miss no change of a flapping link, invent none, and date each (seed ${seed})`, () => {
+    it(`report exactly the changes of a flapping link, each at the correct time (seed ${seed})`, () => {
       const run = new FrrRun('flapping.yml', seed, path());
       const frames = run.frames('ospf || isis.hello || tcp.port == 179 || bfd');
       const readyAt = wallClockAtReady(run, frames);

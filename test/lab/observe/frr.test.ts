@@ -10,14 +10,14 @@ import { ospf6d, ospfd } from '../../../src/observe/ospf/frr-ospf.ts';
 import { SEED } from '../run/chaos-run.ts';
 import { assertNear, FrrRun, RESOLUTION } from './frr/frr-run.ts';
 
-describe('observers of FRR', function () {
+describe('FRR observers', function () {
   this.timeout(600_000);
   let directory;
   before(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-frr-'))));
   after(() => rmSync(directory, { recursive: true, force: true }));
   const play = (scenario) => new FrrRun(scenario, SEED, mkdtempSync(join(directory, 'run-')));
 
-  describe('show what the timers promise', () => {
+  describe('with known protocol timers', () => {
     const [REMOVAL, CUT, HOLE, HEALED] = [1, 10, 30, 211];
     let run, frames;
     before(() => {
@@ -47,7 +47,7 @@ describe('observers of FRR', function () {
         ['bgp', 'eth1', 'hold', 9, /hold timer/],
         ['bfd', 'eth1', 'detection time', 0.9, /detection time/],
       ]) {
-        it(`${release}: ${protocol} notices a black hole ${seconds} s after the last packet`, () => {
+        it(`${release}: ${protocol} detects a black hole ${seconds} s after the last packet`, () => {
           const last = frames.findLast(
             (each) =>
               each.protocol === protocol &&
@@ -68,7 +68,7 @@ describe('observers of FRR', function () {
         });
       }
 
-      it(`${release}: all but BFD notice a lost carrier at once`, () => {
+      it(`${release}: all protocols except BFD detect a carrier loss immediately`, () => {
         for (const protocol of ['ospf', 'ospf6', 'isis', 'bgp']) {
           const loss = lossAfter(CUT, node, protocol, 'eth1');
           assertNear(loss.at, CUT, 0.02, protocol);
@@ -77,14 +77,14 @@ describe('observers of FRR', function () {
         assertNear(lossAfter(CUT, node, 'bfd', 'eth1').at - CUT, 0.75, 0.15 + RESOLUTION);
       });
 
-      it(`${release}: signals say why a session ended`, () => {
+      it(`${release}: signals report why a session ended`, () => {
         const reasons = [0, CUT + 1, HOLE + 10].map((seconds) => ofPair('bgp.reason', seconds));
         assert.deepEqual(reasons, ['none', 'unreachable', 'hold-timer']);
         assert.equal(ofPair('bfd.diagnostic', HOLE + 1), 'time-expired');
         assert.equal(ofPair('bfd.detection-time', 0), 900e6);
       });
 
-      it(`${release}: every line for a step and every answer for a timer is understood`, () => {
+      it(`${release}: every step pattern and every timer rule matches the daemon's output`, () => {
         for (const { protocol, steps, timers } of [zebra, ospfd, ospf6d, isisd, bgpd, bfdd]) {
           for (const { stage } of steps)
             assert.ok(run.steps(node, protocol, stage).length > 0, `${protocol} ${stage}`);
@@ -104,7 +104,7 @@ describe('observers of FRR', function () {
       });
     }
 
-    it('BGP withdraws a removed address in the time of its queues, and keeps a silent one for the hold time', () => {
+    it('BGP withdraws a removed address after its queue delays, and keeps a black-holed one for the hold time', () => {
       const gone = run
         .steps('r2', 'bgp', 'computed')
         .find(({ what }) => what === 'no path to 10.9.1.1/32');
@@ -120,17 +120,17 @@ describe('observers of FRR', function () {
       }
     });
 
-    it('keep the start of the lab out of the log', () => {
+    it("logs no routing steps from the lab's startup", () => {
       assert.ok(run.events.every(({ type, at }) => type !== 'routing-step' || at > -0.1));
     });
   });
 
-  describe('tell the truth or nothing', () => {
+  describe('report a correct or unknown value', () => {
     let run;
     before(() => (run = play('mishaps.yml')));
     const firstAfter = (seconds, path) => run.history(path).find(({ at }) => at >= seconds);
 
-    it('of a frozen daemon', () => {
+    it('for a frozen daemon', () => {
       assert.equal(run.valueAt('isis.state["r1","r2"]', 2.1), null);
       assert.deepEqual(
         [2.1, 6.9, 9.9].map((seconds) => run.valueAt('isis.up', seconds)),
@@ -138,18 +138,18 @@ describe('observers of FRR', function () {
       );
     });
 
-    it('of a killed one, and of its successor', () => {
+    it('for a killed daemon and its replacement', () => {
       assert.equal(run.valueAt('bgp.state["r2","r1"]', 1.05), 'none');
       assert.equal(run.valueAt('bgp.reason["r2","r1"]', 2), 'daemon-down');
       assert.equal(run.valueAt('bgp.reason["r1","r2"]', 2), 'closed');
       assert.ok(run.steps('r2', 'bgp', 'detected').some(({ at }) => at > 3 && at < 10));
     });
 
-    it('of one whose clock is an hour behind', () => {
+    it('for a daemon whose clock is an hour behind', () => {
       assertNear(firstAfter(0, 'ospf.state["r1","r2"]').at, 10.025, 0.025);
     });
 
-    it('of a node that reboots', () => {
+    it('for a node that reboots', () => {
       for (const path of ['ospf.full', 'ospf6.full', 'isis.up', 'bfd.up']) {
         const values = run
           .history(path)
@@ -163,7 +163,7 @@ describe('observers of FRR', function () {
       }
     });
 
-    it('of a log that overflows with 1,000 routes', () => {
+    it('for a log that overflows with 1,000 routes', () => {
       const received = (seconds) => run.valueAt('bgp.received["r2","r1"]', seconds);
       assert.equal(received(22.9) - received(19.9), 1000);
       assert.equal(firstAfter(20, 'bgp.sessions'), undefined);
@@ -171,7 +171,7 @@ describe('observers of FRR', function () {
     });
   });
 
-  it('move a run by milliseconds when there are five in place of one', () => {
+  it('shift a run by only milliseconds when there are five instead of one', () => {
     const [one, five] = ['one-observer.yml', 'five-observers.yml'].map(play);
     for (const stage of ['detected', 'flooded', 'computed']) {
       const [few, many] = [one, five].map((run) =>

@@ -4,10 +4,10 @@ import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
 
 const scenario = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-describe('observers, of real daemons', function () {
+describe('observers with real daemons', function () {
   this.timeout(600_000);
 
-  it('tell apart virtual routers that share a VRID: by LAN, VLAN, QinQ and family', async () => {
+  it('distinguish virtual routers that share a VRID by LAN, VLAN, QinQ and family', async () => {
     const run = await chaosRun(scenario('one-vrid/one-vrid.yml'), '--kernel', 'embedded');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
@@ -18,20 +18,20 @@ describe('observers, of real daemons', function () {
     assert.match(run.logs[0] ?? '', /6 VRRP groups use VRID 51/);
   });
 
-  it('know OSPFv3 adjacencies; a probe over IPv6 goes between loopbacks that it announces', async () => {
+  it('track OSPFv3 adjacencies while an IPv6 probe runs between announced loopbacks', async () => {
     const run = await chaosRun(scenario('ospf6/ospf6.yml'), '--kernel', 'embedded');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.ok(measure(report, 'outage') >= 4);
   });
 
-  it('reach stores that listen on IPv6 alone, and so does a ledger', async () => {
+  it('reach databases that listen only on IPv6, as does a ledger', async () => {
     const run = await chaosRun(scenario('ipv6-stores/ipv6-stores.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     assert.equal(run.logs[0].match(/"store-content".*"records":\{"/g)?.length, 2);
   });
 
-  it('do not compare what belongs to several stores: two masters of two are no split', async () => {
+  it('do not report a split brain for the masters of separate databases', async () => {
     const run = await chaosRun(
       scenario('several-stores/several-stores.yml'),
       ...['--kernel', 'embedded'],

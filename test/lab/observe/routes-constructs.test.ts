@@ -69,7 +69,7 @@ const scenario = {
   recovery: '2s',
 };
 
-describe('the observer routes with the constructs of a real kernel', () => {
+describe('routes observer with the constructs of a real kernel', () => {
   let run;
   const fateAt = (to, atS) => run.signalAt(`fib.fate["client","${to}"]`, atS);
 
@@ -85,7 +85,7 @@ describe('the observer routes with the constructs of a real kernel', () => {
 
   for (const [i, [change, , to, expected]] of CHANGES.entries()) {
     const fate = typeof expected === 'string' ? expected : null;
-    it(`says ${fate ?? 'unknown'} after ${change}`, () => {
+    it(`reports ${fate ?? 'unknown'} after ${change}`, () => {
       assert.deepEqual([fateAt(to, i + 1.49), fateAt(to, i + 1.99)], [fate, 'delivered']);
       if (fate !== null) return;
       const notices = run.events.filter(({ type, t }) => type === 'notice' && t < (i + 1.5) * 1e9);
@@ -101,7 +101,7 @@ describe('the observer routes with the constructs of a real kernel', () => {
     );
   });
 
-  it('notices legacy iptables, which the kernel does not announce', () => {
+  it('detects legacy iptables, for which the kernel sends no event', () => {
     assert.equal(fateAt(V4, EXPIRY_S + 8.5), null);
     assert.match(
       run.events.findLast(({ type }) => type === 'notice').message,

@@ -127,7 +127,7 @@ function assertNone(wrong) {
 
 for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) {
   const count = Math.min(LABS_PER_RUN, FIRST_SEED + SEEDS - first);
-  describe(`routes against real packets in random labs, seeds ${first} to ${first + count - 1}`, () => {
+  describe(`routes compared with real packets in random labs, seeds ${first} to ${first + count - 1}`, () => {
     let samples;
     const withFate = (...fates) => samples.filter(({ fate }) => fates.includes(fate));
 
@@ -139,21 +139,21 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
       samples = labs.flatMap((lab) => samplesOf(run, lab));
     });
 
-    it('says delivered only where every flow arrives', () => {
+    it('reports delivered only when every flow arrives', () => {
       assertNone(withFate('delivered').filter(({ arrived }) => arrived < FLOWS));
     });
 
-    it('says black-hole or loop only where flows are lost', () => {
+    it('reports black-hole or loop only when flows are lost', () => {
       assertNone(withFate('black-hole', 'loop').filter(({ arrived }) => arrived === FLOWS));
     });
 
-    it('says no-route only where nothing arrives', () => {
+    it('reports no-route only when nothing arrives', () => {
       assertNone(withFate('no-route').filter(({ arrived }) => arrived > 0));
     });
 
     // One or two labs have too few samples for this.
     if (count < 4) return;
-    it('gives a value for most bursts, both for those that arrive and for those that are lost', () => {
+    it('reports a known outcome for most delivered bursts and most lost bursts', () => {
       // Every path through a tunnel is unknown by design.
       const hasTunnel = ({ segments }) => segments.some(({ kind }) => kind.endsWith('+vxlan'));
       const plain = samples.filter(({ lab }) => !hasTunnel(lab));

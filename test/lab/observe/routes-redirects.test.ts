@@ -20,7 +20,7 @@ const scenario = {
   recovery: '3s',
 }; // prettier-ignore
 
-describe('the observer routes with cached route exceptions', () => {
+describe('routes observer with cached route exceptions', () => {
   let run;
   const fateAt = (to, atS) => run.signalAt(`fib.fate["client","${to}"]`, atS);
   const fatesAt = (atS) => ADDRESSES.map((to) => fateAt(to, atS));
@@ -36,7 +36,7 @@ describe('the observer routes with cached route exceptions', () => {
     assert.deepEqual(fatesAt(4.9), ['delivered', 'delivered']);
   });
 
-  it('says unknown only for the redirected addresses, and names the cause', () => {
+  it('reports unknown only for the redirected addresses, and names the cause', () => {
     assert.deepEqual([...fatesAt(11), fateAt('192.0.2.2', 11)], [null, null, 'delivered']);
     const { message } = run.events.findLast(({ type }) => type === 'notice');
     assert.match(message, /a cached ICMP redirect \(client\)/u);

@@ -44,7 +44,7 @@ function routeOf(line) {
 }
 
 for (const seed of witnessSeeds) {
-  describe(`the observer routes beside ip monitor and ip route, seed ${seed}`, () => {
+  describe(`routes observer compared with ip monitor and ip route, seed ${seed}`, () => {
     let run, changes, heard;
     const act = (id) => run.events.find(({ type, step }) => type === 'act' && step === id);
     const isNear = (a, b) => Math.abs(a.t - b.t) <= RESOLUTION_NS;
@@ -89,7 +89,7 @@ for (const seed of witnessSeeds) {
       }
     });
 
-    it('invents none: what was not announced came with news of what it stood on', () => {
+    it('reports an unannounced change only together with an event that caused it', () => {
       const silent = changes
         .filter(({ t }) => t > 0 && t < 75e9)
         .filter(
@@ -105,7 +105,7 @@ for (const seed of witnessSeeds) {
       for (const prefix of ['10.7.0.0/16', '10.9.0.0/16']) assert.ok(gone.includes(prefix), prefix);
     });
 
-    it('has the table that the node shows', () => {
+    it('has the same table as the node', () => {
       const looks = LOOKS_S.map((atS) => act(`look-${atS}`)).filter(
         ({ from, to }) => !changes.some(({ t }) => t >= from && t <= to),
       );
@@ -117,12 +117,12 @@ for (const seed of witnessSeeds) {
       }
     });
 
-    it('sees the black holes of a rule and of total loss', () => {
+    it('detects the black holes from a rule and from total loss', () => {
       const holes = [79.5, 80.5, 81.5].map((atS) => run.signalAt('fib.black-holes', atS));
       assert.deepEqual(holes, [1, 0, 2]);
     });
 
-    it('follows a router through a reboot, and knows nothing while a rule may lead elsewhere', () => {
+    it('follows a router through a reboot, and reports unknown while an unsupported rule is active', () => {
       const complete = [52, 74, 76, 78].map((atS) => run.signalAt('fib.complete', atS));
       assert.deepEqual(complete, [false, true, null, true]);
       assert.equal(run.signalAt('fib.via["r1","fd00::2"]', 74), 'r2');

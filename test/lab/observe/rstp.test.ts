@@ -6,10 +6,10 @@ import { witnessSeeds } from './witness-seeds.ts';
 const discardingAsOne = (state) =>
   ['learning', 'forwarding', null].includes(state) ? state : 'discarding';
 
-describe('RSTP of Open vSwitch', function () {
+describe('Open vSwitch RSTP', function () {
   this.timeout(600_000);
 
-  it('takes less than a second after a loss of carrier, and three hellos after a black hole', async () => {
+  it('converges in less than a second after a carrier loss, and in three hellos after a black hole', async () => {
     const run = await chaosRun('scenarios/rstp-cut.yml', '--kernel', 'embedded');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
@@ -31,7 +31,7 @@ describe('RSTP of Open vSwitch', function () {
         events = eventsOf(run.logs[0]);
       });
 
-      it('has the port states that the datapath has logged', () => {
+      it('reports the port states that the datapath has logged', () => {
         const log = run.serviceLogs['sw3/ovs-vswitchd.log'];
         for (const port of ['eth2', 'eth3']) {
           const line = new RegExp(
@@ -50,7 +50,7 @@ describe('RSTP of Open vSwitch', function () {
         }
       });
 
-      it('is unknown while a daemon is frozen or dead, and known again after it', () => {
+      it('is unknown while a daemon is frozen or dead, and known again afterward', () => {
         const signals = [
           'tree.root',
           'tree.forwarding',

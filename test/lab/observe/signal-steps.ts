@@ -47,7 +47,7 @@ export function assertWitnessed(
     const isWitnessed = theirs.some(
       (step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs,
     );
-    assert.ok(isWitnessed, `${what}: ${value} at ${ms} ms is invented: ${both}`);
+    assert.ok(isWitnessed, `${what}: ${value} at ${ms} ms is not in the reference: ${both}`);
   }
   for (const [i, { value, ms }] of theirs.entries()) {
     if ((theirs[i + 1]?.ms ?? Infinity) - ms < resolutionMs) continue;
@@ -55,6 +55,6 @@ export function assertWitnessed(
     const wasSeen =
       seen?.value === value ||
       ours.some((step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs);
-    assert.ok(wasSeen, `${what}: ${value} at ${ms} ms is missed: ${both}`);
+    assert.ok(wasSeen, `${what}: ${value} at ${ms} ms was not observed: ${both}`);
   }
 }

@@ -44,7 +44,7 @@ function changes(steps) {
 }
 
 for (const seed of witnessSeeds) {
-  describe(`observers of the kernel's tables, seed ${seed}`, function () {
+  describe(`kernel table observers, seed ${seed}`, function () {
     this.timeout(600_000);
     let run, events, epochMs;
     const logOf = (node) => run.serviceLogs[`${node}/cmd.log`];
@@ -133,23 +133,23 @@ for (const seed of witnessSeeds) {
       }
     });
 
-    it('the lag of conntrackd is the delay of its link', () => {
+    it('measures the lag of conntrackd as the delay of its link', () => {
       const lagMs = measure(onlyReport(run), 'lag');
       assert.ok(Math.abs(lagMs - 30) <= RESOLUTION_MS, `${lagMs} ms`);
     });
 
-    it('they tell of conflicts, survivors and a node without power', () => {
+    it('reports conflicts, surviving sessions and a node without power', () => {
       assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     });
 
-    it('after a flood a table is known again, and its count of moves is not', () => {
+    it('recovers a table after a flood, but keeps its move count unknown', () => {
       const macs = stepsOf(events, 'v4.macs["outside"]').filter(({ ms }) => ms > 31_000);
       assert.ok(macs.some(({ value }) => value === null));
       assert.equal(macs.at(-1).value, valueAt(events, 'v4.macs["outside"]', 31) + 1);
       assert.equal(valueAt(events, 'v4.mac-moves["outside"]', Infinity), null);
     });
 
-    it('entries that came without an event make their time unknown', () => {
+    it('reports a gap for entries that appeared without an event', () => {
       assert.ok(
         events.some(({ type, source, t }) => type === 'gap' && source === 'state' && t > 31e9),
       );

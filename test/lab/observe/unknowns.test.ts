@@ -15,7 +15,7 @@ const noticesOf = (events) =>
     type === 'notice' && message.includes('are unknown') ? message : [],
   );
 
-describe('routing observers with VRFs, dynamic neighbours and graceful restart', function () {
+describe('routing observers with VRFs, dynamic neighbors and graceful restart', function () {
   this.timeout(600_000);
   let events;
   const at = (signal, ...seconds) => seconds.map((each) => valueAt(events, signal, each));
@@ -31,13 +31,13 @@ describe('routing observers with VRFs, dynamic neighbours and graceful restart',
     }
   });
 
-  it('are not established while bgpd has deleted a dynamic neighbour', () => {
+  it('are not established while bgpd has deleted a dynamic neighbor', () => {
     for (const id of ['hub1', 'hub2']) {
       assert.deepEqual(at(`${id}.established`, 1, 6, 8.9, 19), [true, false, false, true]);
     }
   });
 
-  it('tell two neighbours with one address apart by their VRF', () => {
+  it('distinguish two neighbors with the same address by their VRF', () => {
     assert.deepEqual(at('leaked.state["pe1","ce1"]', 8, 22), ['none', 'established']);
     assert.deepEqual(at('leaked.flaps["pe1","ce2"]', 8, 22), [0, 1]);
   });
@@ -48,14 +48,14 @@ describe('routing observers with VRFs, dynamic neighbours and graceful restart',
     }
   });
 
-  it('count the stale path of a numbered, an unnumbered and a dynamic neighbour', () => {
+  it('count the stale path of a numbered, an unnumbered and a dynamic neighbor', () => {
     for (const node of ['pe1', 'pe2', 'ce1']) {
       assert.deepEqual(at(`blue.stale-paths["${node}"]`, 19, 23), [0, 1], node);
       assert.deepEqual(at(`blue.via["${node}"]`, 19, 23), ['ce2', 'ce2'], node);
     }
   });
 
-  it('do not report "no path" for a prefix that is only in a VRF, and say why', () => {
+  it('do not report "no path" for a prefix that is only in a VRF, and explain why', () => {
     assert.deepEqual(
       [...at('no-vrf.paths["pe1"]', 1), ...at('no-vrf.paths["ce1"]', 1)],
       [null, null],
@@ -75,7 +75,7 @@ describe('observers with misleading or incomplete tables', function () {
     events = await eventsOfRun('unseen/unseen.yml');
   });
 
-  it('count only the session whose answers leave the second firewall, behind NAT', () => {
+  it('count only the session whose replies leave the second firewall, behind NAT', () => {
     assert.equal(valueAt(events, 'state.sessions["fw2"]', 5.9), 2);
     assert.equal(valueAt(events, 'state.survived', 0.9), 0);
     assert.equal(valueAt(events, 'state.survived', 5.9), 1);

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { scratch } from '../../scratch.ts';
 import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
 
-describe('DNS failover by gdnsd', function () {
+describe('DNS failover with gdnsd', function () {
   this.timeout(600_000);
   const directory = scratch();
 
-  it('moves clients over the time for which they keep an answer, and never those that resolve once', async () => {
+  it('moves clients gradually over their cache time, and never moves clients that resolve only once', async () => {
     // a run writes the versions of its packages beside the lab
     for (const path of ['labs/dns-sites', 'scenarios/dns-failover.yml']) {
       cpSync(new URL(`../../../${path}`, import.meta.url), join(directory.path(), path), {

@@ -4,7 +4,7 @@ import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.t
 
 const scenario = fileURLToPath(new URL('stores/local-client.yml', import.meta.url));
 
-describe('local and read-only clients of the ledger, in the warp clock', function () {
+describe('local and read-only ledger clients with the warp clock', function () {
   this.timeout(600_000);
   let run: ChaosRun;
   let requests;
@@ -17,7 +17,7 @@ describe('local and read-only clients of the ledger, in the warp clock', functio
       .map((line) => JSON.parse(line));
   });
 
-  it('keeps serving the client on the node of the member while the link is cut', () => {
+  it("keeps serving the client on the member's node while the link is cut", () => {
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.equal(measure(report, 'local'), 0);

@@ -5,7 +5,7 @@ import { changesOf, valuesOf } from './changes.ts';
 
 const scenario = fileURLToPath(new URL('path/path.yml', import.meta.url));
 
-describe('path, matrix and dns in one lab, in the warp clock', function () {
+describe('path, matrix and dns probes in one lab with the warp clock', function () {
   this.timeout(600_000);
   let run: ChaosRun;
   before(async () => {
@@ -14,7 +14,7 @@ describe('path, matrix and dns in one lab, in the warp clock', function () {
   });
 
   describe('path', () => {
-    it('keeps the way through floods, duplicates and loss, and changes it with the first packet that arrives', () => {
+    it('keeps the path through floods, duplicates and loss, and changes it with the first packet that arrives', () => {
       assert.deepEqual(valuesOf(run, 'flow.way'), [
         'access > trunk > short',
         'access > trunk > long > cross',
@@ -28,7 +28,7 @@ describe('path, matrix and dns in one lab, in the warp clock', function () {
       );
     });
 
-    it('tells a loop from a black hole', () => {
+    it('distinguishes a loop from a black hole', () => {
       const changes = changesOf(run, 'flow.looping').slice(1);
       assert.deepEqual(
         changes.map(({ value, fromS }) => [value, Math.round(fromS)]),
@@ -39,12 +39,12 @@ describe('path, matrix and dns in one lab, in the warp clock', function () {
       );
     });
 
-    it('says who receives an anycast flow', () => {
+    it('reports which node receives an anycast flow', () => {
       assert.deepEqual(valuesOf(run, 'anycast.receiver'), ['near', 'far']);
       assert.deepEqual(valuesOf(run, 'anycast.detour'), [0]);
     });
 
-    it('follows a hairpin, in both families', () => {
+    it('follows a hairpin in both address families', () => {
       for (const id of ['hairpin', 'hairpin6']) {
         assert.deepEqual(valuesOf(run, `${id}.way`), ['access > trunk > trunk > side']);
         assert.deepEqual(valuesOf(run, `${id}.looping`), [false]);
@@ -58,7 +58,7 @@ describe('path, matrix and dns in one lab, in the warp clock', function () {
   });
 
   describe('matrix', () => {
-    it('takes a missing route for a cut in one direction, and a black hole for one in both', () => {
+    it('reports a missing route as a one-way cut, and a black hole as a two-way cut', () => {
       const changes = changesOf(run, 'mesh.cut');
       assert.deepEqual(
         changes.slice(0, 3).map(({ value }) => value),
@@ -71,7 +71,7 @@ describe('path, matrix and dns in one lab, in the warp clock', function () {
   });
 
   describe('dns', () => {
-    it('moves clients evenly over one TTL, by an alias of an AAAA record asked for over IPv6', () => {
+    it('moves clients evenly over one TTL, for an alias of an AAAA record queried over IPv6', () => {
       assert.deepEqual(valuesOf(run, 'honouring.answer'), ['2001:db8:a::1', '2001:db8:b::1']);
       const changes = changesOf(run, 'honouring.share["b"]');
       const times = [0.25, 0.5, 0.75, 1].map(
@@ -83,7 +83,7 @@ describe('path, matrix and dns in one lab, in the warp clock', function () {
       );
     });
 
-    it('tells an unknown name, a closed port and silence apart', () => {
+    it('distinguishes an unknown name, a closed port and a timeout', () => {
       assert.deepEqual(valuesOf(run, 'unknown.problem'), ['answer']);
       assert.equal(valuesOf(run, 'closed.problem')[0], 'refused');
       assert.ok(valuesOf(run, 'silent.problem').includes('timeout'));

@@ -4,38 +4,38 @@ import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.t
 
 const scenario = fileURLToPath(new URL('requests/requests.yml', import.meta.url));
 
-describe('probes that ask a service, in the warp clock', function () {
+describe('request probes with the warp clock', function () {
   this.timeout(600_000);
   let run: ChaosRun;
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
   });
 
-  it('tell a wrong answer, a closed port, a slow program and a missing page apart', () => {
+  it('distinguish a wrong response, a closed port, a slow program and a missing page', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
 
-  it('fail for as long as nothing passes; new connections are back with the link', () => {
+  it('fail while the link is cut, and open new connections right after it recovers', () => {
     const report = onlyReport(run);
     // to the request before and the one after
     assert.ok(Math.abs(measure(report, 'web-outage') - 5) <= 0.2);
     assert.ok(measure(report, 'redis-failed') >= 24);
   });
 
-  it('keep a session through a stall, which ends when TCP sends again', () => {
+  it('keep a session through a stall, which ends when TCP retransmits', () => {
     const report = onlyReport(run);
     assert.equal(measure(report, 'ssh-lost-by-stall'), 0);
     assert.ok(measure(report, 'ssh-outage') > 5);
   });
 
-  it('know that a session was reset, of TCP and of HTTP, and open another', () => {
+  it('detect a reset of a TCP or HTTP session and reconnect', () => {
     const report = onlyReport(run);
     assert.equal(measure(report, 'ssh-lost'), 1);
     assert.equal(measure(report, 'web6-lost'), 1);
     assert.match(run.logs[0] ?? '', /"signal":"ssh.session","value":"(reset|closed)"/);
   });
 
-  it('send the same requests at the same moments again', async () => {
+  it('send the same requests at the same times in a second run', async () => {
     const again = await chaosRun(scenario, '--kernel', 'embedded');
     assert.equal(onlyReport(again).digest, onlyReport(run).digest);
   });

@@ -11,11 +11,11 @@ const host = (address: string) => ({
 });
 const flow = (rate: string) => ({ udp: { from: 'left', to: 'right', rate } });
 
-describe('200 probes at 100/s beside one at 10,000/s', function () {
+describe('200 probes at 100/s and one at 10,000/s', function () {
   this.timeout(600_000);
   const directory = scratch();
 
-  it('each lose the packets of a cut, and no others', async () => {
+  it('lose exactly the packets that are sent during a cut', async () => {
     const nodes = { left: host('10.0.0.1'), right: host('10.0.0.2') };
     const links = [{ endpoints: ['left:eth1', 'right:eth1'] }];
     // some of these names hash to one port

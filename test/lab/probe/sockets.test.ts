@@ -83,7 +83,7 @@ async function received(fd: number): Promise<readonly { bytes: Buffer; stamped: 
   });
 }
 
-describe('sockets of probes, in namespaces', () => {
+describe('probe sockets in network namespaces', () => {
   let routers: TwoRouters;
 
   before(() => {
@@ -97,7 +97,7 @@ describe('sockets of probes, in namespaces', () => {
   const probe = (more: Partial<ProbeEnds> = {}) =>
     ({ from: 'r1', to: 'r2', rate: 100, size: 84, timeout: 1e9, ...more }) as const;
 
-  it('finds the address of the node: of the first link of the lab file, not 127.0.0.1', () => {
+  it("uses the node's address on the first link of the lab file, not 127.0.0.1", () => {
     assert.equal(targetAddress(routers.lab, probe()).address, '10.0.12.2');
     assert.equal(targetAddress(routers.lab, probe({ address: '10.0.13.2' })).address, '10.0.13.2');
     assert.equal(targetAddress(routers.lab, probe({ to: '192.0.2.1' })).address, '192.0.2.1');
@@ -114,7 +114,7 @@ describe('sockets of probes, in namespaces', () => {
     }
   });
 
-  it('says which node has no address', () => {
+  it('names the node that has no address', () => {
     routers.ip('r2', 'address', 'flush', 'dev', 'eth2');
     routers.ip('r2', 'address', 'flush', 'dev', 'eth3');
     try {
@@ -125,7 +125,7 @@ describe('sockets of probes, in namespaces', () => {
     }
   });
 
-  it('gets echo replies with the sequence number where it was put, and a time stamp', async () => {
+  it('receives echo replies with the sequence number in place and a timestamp', async () => {
     const socket = openPingSocket(routers.lab.node('r1'));
     const { fd } = socket;
     assert.equal(connectTo(fd, to('10.0.12.2')), true);
@@ -143,7 +143,7 @@ describe('sockets of probes, in namespaces', () => {
     assert.equal(reply.stamped, true);
   });
 
-  it('speaks IPv6: where there is nothing else, where it is asked for, and on one link', async () => {
+  it('supports IPv6 on request and with link-local addresses', async () => {
     for (const [index, name] of NODES.entries()) {
       routers.ip(name, 'address', 'add', `2001:db8::${index + 1}/64`, 'dev', 'eth3', 'nodad');
       routers.ip(name, 'address', 'add', `fe80::${index + 1}/64`, 'dev', 'eth3', 'nodad');
@@ -173,7 +173,7 @@ describe('sockets of probes, in namespaces', () => {
     }
   });
 
-  it('sends from the address that it is told, once it is there', () => {
+  it('sends from the configured source address once it exists', () => {
     const path = pathOf(routers.lab, probe({ address: '10.0.12.2', source: '192.0.2.1' }), 0);
     for (const open of [openPingSocket, openUdpSender]) {
       const socket = open(routers.lab.node('r1'));
@@ -186,7 +186,7 @@ describe('sockets of probes, in namespaces', () => {
     }
   });
 
-  it('follows a node into another network namespace, behind the same descriptor', () => {
+  it('follows a node into another network namespace and keeps the file descriptor', () => {
     let place = 'r2';
     const listeners: (() => void)[] = [];
     const node = {
@@ -217,7 +217,7 @@ describe('sockets of probes, in namespaces', () => {
     socket.close();
   });
 
-  it('sends datagrams one way, several probes from one port', async () => {
+  it('sends one-way datagrams, with several probes sharing a source port', async () => {
     const into = openUdpReceiver(routers.lab.node('r2'), 23456);
     const [out, other] = [1, 2].map(() => openUdpSender(routers.lab.node('r1')));
     assert.equal(connectTo(other.fd, { ...to('10.0.12.2', 23457), sourcePort: 40000 }), true);

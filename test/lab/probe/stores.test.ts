@@ -5,7 +5,7 @@ import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.t
 
 const scenario = fileURLToPath(new URL('stores/stores.yml', import.meta.url));
 
-describe('stores of the ledger, in the warp clock', function () {
+describe('ledger databases with the warp clock', function () {
   this.timeout(600_000);
   let run: ChaosRun;
   let requests: readonly RequestEvent[];
@@ -27,7 +27,7 @@ describe('stores of the ledger, in the warp clock', function () {
   const ackedBeforeKill = (ledger: string): number =>
     requests.filter(({ ledger: of, does, told, t }) => of === ledger && does === 'append' && told === 'acked' && t < 5e9).length; // prettier-ignore
 
-  it('knows what a server has refused for sure', () => {
+  it('reports writes that the server definitely rejected as failed', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     assert.deepEqual(answers('rows', 1.5, 2.9), ['failed SQLSTATE 25006']);
     assert.deepEqual(answers('items', 1.5, 2.9), ['failed NOREPLICAS']);
@@ -35,17 +35,17 @@ describe('stores of the ledger, in the warp clock', function () {
     assert.deepEqual(answers('items', 4, 4.9), ['acked']);
   });
 
-  it('finds all rows after a kill, and of Redis what its last snapshot had: nothing', () => {
+  it('loses no PostgreSQL rows after a kill, but all Redis items since the last snapshot', () => {
     assert.equal(measure(onlyReport(run), 'rows-lost'), 0);
     assert.equal(measure(onlyReport(run), 'items-lost'), ackedBeforeKill('items'));
   });
 
-  it('reads a store at its own port, whatever that of the proxy is', () => {
+  it('reads a member on its own port, not on the proxy port', () => {
     assert.ok(ackedBeforeKill('orders') > 0);
     assert.equal(measure(onlyReport(run), 'orders-lost'), ackedBeforeKill('orders'));
   });
 
-  it('reads registers as they were written last', () => {
+  it('reads the last written value of each register', () => {
     assert.match(run.logs[0] ?? '', /"signal":"rows\.linearizable","value":true/);
     assert.match(run.logs[0] ?? '', /"signal":"items\.linearizable","value":true/);
   });

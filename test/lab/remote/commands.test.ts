@@ -39,7 +39,7 @@ describe('commands with --on', () => {
     await rack.nothingIsLeft();
   });
 
-  it('give the output, the files and the digest of a run at home; only what is bound travels', async () => {
+  it('produce the same output, files and checksum as a local run, and upload only bound files', async () => {
     await rack.sh(
       'laptop',
       `mkdir -p 'étc x/closed' && cd 'étc x'
@@ -84,7 +84,7 @@ describe('commands with --on', () => {
     assert.deepEqual(rack.leftBehind(), []);
   });
 
-  it('plan and refuse as at home', async () => {
+  it('plan and reject scenarios like local commands', async () => {
     assert.deepEqual(
       await rack.chaos('plan two-nodes.yml --on labhost'),
       passed(await rack.chaos('plan two-nodes.yml')),
@@ -104,7 +104,7 @@ describe('commands with --on', () => {
     );
   });
 
-  it('bring a lab up, work in it, and take it down', async () => {
+  it('start a lab, run commands in it, and stop it', async () => {
     rack.write('motd', 'from the laptop\n');
     bind('motd:/etc/motd');
     const { err } = passed(
@@ -132,7 +132,7 @@ describe('commands with --on', () => {
     await rack.nothingIsLeft();
   });
 
-  describe('that are ended', () => {
+  describe('when terminated', () => {
     async function interrupt(terminal) {
       (await ready(terminal)).child.stdin.write('\x03');
       const { code, out } = await terminal.ended;
@@ -142,10 +142,9 @@ describe('commands with --on', () => {
       await rack.nothingIsLeft();
     }
 
-    it('by Ctrl-C come back with a report', () =>
-      interrupt(rack.inTerminal(`${endless()} --out out`)));
+    it('write a report after Ctrl-C', () => interrupt(rack.inTerminal(`${endless()} --out out`)));
 
-    it("by Ctrl-C come back through the system's ssh too, which has asked at that terminal", async () => {
+    it("write a report after Ctrl-C when the system's ssh has prompted on the same terminal", async () => {
       rack.write('config', 'PubkeyAuthentication no\nInclude ~/.ssh/config\n');
       const terminal = rack.inTerminal(`${endless()} --out out --ssh-config config`);
       await terminal.says(/password:/);
@@ -153,7 +152,7 @@ describe('commands with --on', () => {
       await interrupt(terminal);
     });
 
-    it('by a firewall leave nothing, of a run or a lab; a command that only stands still is not gone', async () => {
+    it('clean up runs and labs when a firewall cuts the connection, but tolerate a suspended command', async () => {
       const run = await ready(
         rack.begin(`${endless('real')} --heartbeat 3s --junit junit.xml --allow-inconclusive`),
       );
@@ -179,7 +178,7 @@ describe('commands with --on', () => {
       ['the keeper', 'lab', /keeper-main/],
       ['the agent', 'lab', /agent-main/],
     ]) {
-      it(`by kill -9 of ${what} leave nothing`, async () => {
+      it(`leave nothing behind after kill -9 of ${what}`, async () => {
         rack.write('config', 'BindAddress 127.0.0.1\nInclude ~/.ssh/config\n');
         const run = await ready(
           rack.begin(`${endless()} --remote-reports none --ssh-config config --heartbeat 1h`),
@@ -191,7 +190,7 @@ describe('commands with --on', () => {
       });
     }
 
-    it('in a loop go on where they were', async () => {
+    it('resume a batch where it stopped', async () => {
       const words = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
       const loop = rack.begin(words);
       await loop.says(/pass {2}two-nodes seed 1/);
@@ -206,8 +205,8 @@ describe('commands with --on', () => {
     });
   });
 
-  describe('and a full disk', () => {
-    it('there say whose it is', async () => {
+  describe('with a full disk', () => {
+    it('name the lab host when its disk is full', async () => {
       await rack.onHost('labhost', 'mount -t tmpfs -o size=32k none /srv/lab');
       try {
         refused(
@@ -228,7 +227,7 @@ describe('commands with --on', () => {
       }
     });
 
-    it('here keep no half of the run, and say where it is', async () => {
+    it('keep no partial run when the local disk is full, and print its remote path', async () => {
       await rack.sh('root', 'mkdir /tmp/small; mount -t tmpfs -o size=128k none /tmp/small');
       refused(
         await rack.chaos('run two-nodes.yml --frames --on labhost --out /tmp/small'),
@@ -240,8 +239,8 @@ describe('commands with --on', () => {
     });
   });
 
-  describe('and --detach', () => {
-    it('go on without a connection, and end as chaos run does for whoever attaches', async () => {
+  describe('with --detach', () => {
+    it('continue without a connection, and give chaos attach the same result as chaos run', async () => {
       bind('two-nodes.yml:/scenario');
       rack.write(
         'fails.yml',
@@ -281,7 +280,7 @@ describe('commands with --on', () => {
       assert.equal(await results(), '');
     });
 
-    it('outlive whoever is attached, but for Ctrl-C', async () => {
+    it('outlive an attached client, unless the user presses Ctrl-C', async () => {
       passed(await rack.chaos(`${endless('real')} --detach --remote-reports none`));
       const left = await ready(rack.begin('attach --on labhost'));
       process.kill(-left.child.pid, 'SIGQUIT');
@@ -300,7 +299,7 @@ describe('commands with --on', () => {
       await rack.nothingIsLeft();
     });
 
-    it('are refused at once where the lab host cannot make them', async () => {
+    it('are rejected immediately when the lab host cannot run them', async () => {
       refused(
         await rack.chaos(
           'run two-nodes.yml --driver containerlab --docker host --on labhost --detach',
@@ -311,7 +310,7 @@ describe('commands with --on', () => {
       assert.deepEqual(rack.leftBehind(), []);
     });
 
-    it('have no verdict when they were killed', async () => {
+    it('have no result when the job was killed', async () => {
       passed(await rack.chaos(`${endless()} --detach`));
       kill('lab', /job-main/);
       refused(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { passed, PASSWORD, PORTS, refused, until, withRack, type Rack } from './rack.ts';
 
-describe('the way to a lab host', () => {
+describe('SSH connection to a lab host', () => {
   let rack: Rack;
   withRack((one) => (rack = one));
 
@@ -37,7 +37,7 @@ describe('the way to a lab host', () => {
     configure(`UserKnownHostsFile ${rack.directory}/known`, 'StrictHostKeyChecking no');
   }
 
-  it('is found by ssh2 as OpenSSH would: ports, aliases, jump hosts, hashed names', async () => {
+  it('resolves ports, aliases, jump hosts and hashed names with ssh2 as OpenSSH would', async () => {
     configure('Host far', 'HostName 127.0.0.1', 'ProxyJump behind,%r@%h:2203');
     for (const host of [`lab@127.0.0.1:${PORTS.jump}`, 'far']) {
       assert.equal(passed(await bySsh2(host)).out, 'two-nodes.yml: valid\n');
@@ -45,7 +45,7 @@ describe('the way to a lab host', () => {
     assert.deepEqual(rack.leftBehind(), []);
   });
 
-  it('takes keys of an agent, and with IdentitiesOnly those that are named', async () => {
+  it('uses agent keys, and only the configured ones with IdentitiesOnly', async () => {
     const agent = rack.beginProgram('ssh-agent -D -a agent.sock');
     await agent.says(/SSH_AUTH_SOCK/);
     await rack.sh(
@@ -59,7 +59,7 @@ describe('the way to a lab host', () => {
     refused(await validate('labhost', environment), 69, /cannot log in to labhost as lab/);
   });
 
-  it("is the system's ssh with a ProxyCommand, and for a key with a passphrase", async () => {
+  it("falls back to the system's ssh for a ProxyCommand or a key with a passphrase", async () => {
     configure('Host labhost', 'ProxyCommand ssh -W %h:%p jump');
     refused(await bySsh2('labhost'), 69, /not by ssh2/);
     passed(await validate('labhost'));
@@ -69,7 +69,7 @@ describe('the way to a lab host', () => {
     await rack.nothingIsLeft();
   });
 
-  it('asks for a password once, and says so of a wrong one', async () => {
+  it('prompts for a password once, and reports a wrong one', async () => {
     configure('PubkeyAuthentication no');
     passed(await validate('labhost', typing(PASSWORD)));
     assert.equal(rack.read('asked'), 'asked\n');
@@ -81,7 +81,7 @@ describe('the way to a lab host', () => {
     );
   });
 
-  it('ends at the prompt for a password by Ctrl-C', async () => {
+  it('exits on Ctrl-C at the password prompt', async () => {
     configure('PubkeyAuthentication no');
     const terminal = rack.inTerminal(`${WORDS} labhost`);
     await terminal.says(/password:/);
@@ -90,7 +90,7 @@ describe('the way to a lab host', () => {
     await rack.nothingIsLeft();
   });
 
-  it('refuses an unknown host key whatever the configuration says, and learns none', async () => {
+  it('rejects an unknown host key regardless of the configuration, and does not record it', async () => {
     know(undefined, 'jump');
     refused(
       await validate('labhost'),
@@ -104,7 +104,7 @@ describe('the way to a lab host', () => {
     assert.equal(rack.read('known'), known);
   });
 
-  it('refuses a wrong host key, of a jump host too, before anybody is asked for a password', async () => {
+  it('rejects a changed key of the lab host or a jump host before prompting for a password', async () => {
     know('jump', 'jump');
     const ended = await validate('behind', typing(PASSWORD));
     refused(
@@ -122,12 +122,12 @@ describe('the way to a lab host', () => {
     refused(await validate('behind'), 69, /the host key of jump has changed: .*known:2\. /);
   });
 
-  it('refuses a key that is known and revoked', async () => {
+  it('rejects a known key that is revoked', async () => {
     know('labhost', 'jump', `@revoked * ${rack.read('/srv/labhost-ed25519.pub')}`);
     refused(await validate('labhost'), 69, /the host key of labhost is revoked/);
   });
 
-  it('names a host that does not answer, and leaves no result of an earlier command', async () => {
+  it('names an unreachable host, and overwrites the result of an earlier command', async () => {
     rack.write('junit.xml', 'of last night');
     refused(
       await rack.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml --json'),
@@ -142,7 +142,7 @@ describe('the way to a lab host', () => {
     refused(await validate('labhost'), 69, /cannot reach labhost: no answer within 1 s/);
   });
 
-  it('shows what a login waits for', async () => {
+  it('shows the output of a login that is waiting', async () => {
     configure(`ProxyCommand sh -c 'echo open this address >&2; exec cat 3>&1 >/dev/null'`);
     const waiting = rack.begin(`${WORDS} labhost`);
     await waiting.says(/^open this address/);
@@ -150,7 +150,7 @@ describe('the way to a lab host', () => {
     await rack.nothingIsLeft();
   });
 
-  it('waits for an agent that asks, longer than for a host', async () => {
+  it("waits longer for an agent's confirmation than for a host", async () => {
     rack.write('confirm', '#!/bin/sh\nsleep 4\n', 0o755);
     const asking = { SSH_ASKPASS: `${rack.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
     await rack.beginProgram('ssh-agent -D -a agent.sock', asking).says(/SSH_AUTH_SOCK/);
@@ -159,7 +159,7 @@ describe('the way to a lab host', () => {
     passed(await bySsh2('labhost', { SSH_AUTH_SOCK: 'agent.sock' }));
   });
 
-  it('bears a login that talks', async () => {
+  it('tolerates output from login scripts', async () => {
     await rack.sh(
       'lab',
       `mkdir -p ~/.ssh; echo 'printf "no line feed"; echo noise >&2' >~/.ssh/rc`,
@@ -172,8 +172,8 @@ describe('the way to a lab host', () => {
     }
   });
 
-  describe('that lacks this build', () => {
-    it('is told apart from one with an old version, and gets nothing unasked', async () => {
+  describe('when the host lacks this build', () => {
+    it('distinguishes a missing installation from an old version, and installs nothing without --install', async () => {
       refused(
         await rack.chaos('doctor --on bare'),
         69,
@@ -190,7 +190,7 @@ describe('the way to a lab host', () => {
       assert.deepEqual(rack.list('/srv/lab/.local'), []);
     });
 
-    it('gets all by --install, without a network, and makes the same run', async () => {
+    it('installs everything with --install, without a network, and produces the same run', async () => {
       const { err } = passed(await rack.chaos('run two-nodes.yml --on bare --install --out there'));
       assert.match(
         err,
@@ -207,7 +207,7 @@ describe('the way to a lab host', () => {
       assert.deepEqual(rack.leftBehind('new'), []);
     });
 
-    it('keeps no half of it on a full disk', async () => {
+    it('leaves no partial installation on a full disk', async () => {
       await rack.onHost('bare', 'mount -t tmpfs -o size=1m none /srv/new');
       try {
         refused(
@@ -221,7 +221,7 @@ describe('the way to a lab host', () => {
       }
     });
 
-    it('keeps no half of it when the connection is cut', async () => {
+    it('leaves no partial installation when the connection is cut', async () => {
       const installing = rack.begin('doctor --on bare --install --heartbeat 3s');
       await installing.says(/installing chaos/);
       await rack.cut();

@@ -4,7 +4,7 @@ import { chaosRun, measure, onlyReport } from './chaos-run.ts';
 
 const SCENARIO = 'test/lab/run/scenarios/acts-and-guards.yml';
 
-describe('acts and guards on a VRRP pair', function () {
+describe('actions and guards on a VRRP pair', function () {
   this.timeout(600_000);
   let events: readonly RunEvent[] = [];
   let report: ReturnType<typeof onlyReport>;
@@ -22,7 +22,7 @@ describe('acts and guards on a VRRP pair', function () {
     return found;
   }
 
-  it('an act is done, takes its time, and what follows it follows its end', () => {
+  it('runs an action for its duration, and starts the next step after it ends', () => {
     const acts = events.filter((e) => e.type === 'act').map(({ step, rc }) => `${step} ${rc}`);
     assert.deepEqual(acts, ['alone 1', 'shut 0', 'wait 0', 'open 0']);
     const tookNs = edge('wait', 'end').to - edge('wait', 'start').from;
@@ -30,12 +30,12 @@ describe('acts and guards on a VRRP pair', function () {
     assert.equal(edge('open', 'start').scheduled, edge('wait', 'end').scheduled + 100e6);
   });
 
-  it('a command sees the processes of its own node alone', () => {
+  it('shows a command only the processes of its node', () => {
     const alone = events.find((e) => e.type === 'act' && e.step === 'alone');
     assert.match(alone?.type === 'act' ? alone.output : '', /No such process/);
   });
 
-  it('a guard heals its step when its condition has held, to the nanosecond', () => {
+  it('ends a step exactly when its guard condition has been true long enough', () => {
     const tripped = events.find((e) => e.type === 'guard' && e.guard === 'both');
     assert.ok(tripped?.type === 'guard');
     assert.equal(edge('cut', 'end').scheduled, tripped.since + 2e9);
@@ -44,14 +44,14 @@ describe('acts and guards on a VRRP pair', function () {
     assert.ok(seconds >= 2 && seconds < 3.1, `${seconds}`);
   });
 
-  it('a guard stops the timeline: what goes on ends with it, what comes later is not injected', () => {
+  it('stops the timeline on a guard: active steps end and later steps are skipped', () => {
     assert.equal(edge('side', 'end').scheduled, edge('again', 'end').scheduled);
     assert.ok(
       events.some((e) => e.type === 'skipped' && e.step === 'later' && e.guard === 'enough'),
     );
   });
 
-  it('guards that checks name are data', () => {
+  it('passes when the checks refer to the guards that tripped', () => {
     assert.equal(report.verdict.outcome, 'pass', report.verdict.reason);
   });
 });

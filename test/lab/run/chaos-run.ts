@@ -91,7 +91,10 @@ function filesOf(directory: string, name: string): readonly string[] {
 /** The value of a measure; fails when the run has no such measure or no value for it. */
 export function measure(report: Report, name: string): number {
   const value = report.measures.find((m) => m.name === name)?.value;
-  assert.ok(value !== undefined && value !== null, `no figure '${name}' in ${report.run.id}`);
+  assert.ok(
+    value !== undefined && value !== null,
+    `no value for the measure '${name}' in ${report.run.id}`,
+  );
   return value;
 }
 

@@ -24,11 +24,11 @@ describe('scenarios/ospf-convergence.yml', () => {
     assert.equal(report.convergence.timers.find(({ name }) => name === 'dead').valueMs, 4000);
   });
 
-  it('needs no timer of OSPF where the carrier tells', () => {
+  it('converges without an OSPF timer after a carrier loss', () => {
     assert.ok(unplugged.flows[0].fullMs < 300);
   });
 
-  it('has a time for the healing, in which the flow goes back to the direct link', () => {
+  it('measures the recovery, in which the flow returns to the direct link', () => {
     const [{ outcome, ways, fullMs, loss }] = healed.flows;
     assert.equal(outcome, 'converged');
     assert.deepEqual(ways, {
@@ -38,7 +38,7 @@ describe('scenarios/ospf-convergence.yml', () => {
     assert.ok(loss.totalMs < fullMs);
   });
 
-  it('sees packets follow the tables within one packet', () => {
+  it('sees packets follow the routing tables within one packet interval', () => {
     for (const { flows, tables } of [silent, healed, unplugged]) {
       const [{ phases, fullMs }] = flows;
       assert.ok(Math.abs(fullMs - phases.at(-1).afterMs) <= 11, JSON.stringify(flows));

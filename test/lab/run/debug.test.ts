@@ -76,7 +76,7 @@ describe('chaos debug', function () {
     assert.deepEqual(scratch(), []);
   });
 
-  it('keeps nodes from switching the clock, and cleans up after kill -9', async () => {
+  it('prevents nodes from switching the clock, and cleans up after kill -9', async () => {
     await chaos('run', 'two-nodes.yml', '--quiet', '--out', 'two');
     const script = 'echo N >/sys/module/um_time/parameters/real_time; echo tried; sleep 1000';
     const shown = start(process.execPath, [

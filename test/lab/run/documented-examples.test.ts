@@ -80,7 +80,7 @@ describe('examples in the documentation', () => {
     assertOutputMatches(runFirstScenario('README.md'), sample.code);
   });
 
-  it('measures the outage as the guide says', () => {
+  it('measures the outage as the guide describes', () => {
     const output = runFirstScenario('docs/guides/measure-an-outage.md');
     assertOutputMatches(output, 'The ping was down for 3 s.');
   });

@@ -99,7 +99,7 @@ describe('chaos export', function () {
     assert.doesNotMatch(stdout, /bug in chaos/);
   });
 
-  it('explains an --out that is a directory or lies in a missing one', () => {
+  it('explains an --out that is a directory or is in a missing directory', () => {
     const stderrOf = (out) =>
       chaos(['export', 'original', '--out', out], directory, { env }).stderr;
     assert.match(stderrOf('original'), /original is a directory/);

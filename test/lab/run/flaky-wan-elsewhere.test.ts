@@ -7,7 +7,7 @@ import { chaosRun, onlyReport } from './chaos-run.ts';
 
 const fileOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-it('flaky-wan gives the same digest on a Debian 13 without any daemon, from another checkout', async function () {
+it('flaky-wan has the same checksum on a Debian 13 without daemons, from another checkout', async function () {
   if (process.getuid?.() !== 0) this.skip();
   await ensureTrees(['base@trixie'], {
     environment: process.env,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { chaosRun, measure, onlyReport } from './chaos-run.ts';
 
-describe('the main job: flaky-wan on real daemons', function () {
+describe('flaky-wan on real daemons', function () {
   this.timeout(600_000);
   let run: Awaited<ReturnType<typeof chaosRun>>;
 
@@ -10,7 +10,7 @@ describe('the main job: flaky-wan on real daemons', function () {
     run = await chaosRun('scenarios/flaky-wan.yml', '--seed', '1', ...warp);
   });
 
-  it('both firewalls become master for a time', () => {
+  it('makes both firewalls master for a while', () => {
     const report = onlyReport(run);
     assert.match(report.verdict.outcome, /^(pass|fail)$/, run.output);
     assert.equal(run.code, report.verdict.outcome === 'pass' ? 0 : 1);

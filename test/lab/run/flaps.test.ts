@@ -4,7 +4,7 @@ import { chaosRun, measure, onlyReport } from './chaos-run.ts';
 
 type Edge = Extract<RunEvent, { type: 'edge' }>;
 
-describe('random flaps, several faults in one step, repetitions', function () {
+describe('random flaps, multi-fault steps and repetitions', function () {
   this.timeout(600_000);
   let events: readonly RunEvent[] = [];
   let report: ReturnType<typeof onlyReport>;
@@ -25,7 +25,7 @@ describe('random flaps, several faults in one step, repetitions', function () {
     );
   }
 
-  it('come and go at drawn moments, and end off', () => {
+  it("toggle at random times and end in the off state", () => {
     const changes = edges('noisy', 'on', 'off');
     assert.ok(changes.length > 10);
     assert.deepEqual(
@@ -43,7 +43,7 @@ describe('random flaps, several faults in one step, repetitions', function () {
     }
   }); // prettier-ignore
 
-  it('bring several faults in one transaction: what a moment reads back has both', () => {
+  it('apply several faults in one transaction', () => {
     const on = edges('noisy', 'on')[1];
     assert.ok(on);
     const read = events.flatMap((e) =>
@@ -53,7 +53,7 @@ describe('random flaps, several faults in one step, repetitions', function () {
     for (const text of read) assert.match(text, /5ms|5 ms|delay/);
   });
 
-  it('lose what they lose: the time without an answer is the time in force', () => {
+  it('lose packets for exactly as long as the fault is active', () => {
     const [on, off] = [edges('noisy', 'on'), edges('noisy', 'off')];
     const inForceS = on.reduce((sum, { from }, i) => sum + ((off[i]?.to ?? 0) - from) / 1e9, 0);
     const lostS = measure(report, 'lost[noisy]');
@@ -61,7 +61,7 @@ describe('random flaps, several faults in one step, repetitions', function () {
     assert.ok(Math.abs(lostS - inForceS) <= on.length * 0.02, `${lostS} s of ${inForceS} s`);
   });
 
-  it('repeat at their exact distances, each a window of its own', () => {
+  it('repeat at exact intervals, each with a separate window', () => {
     const starts = [1, 2, 3, 4, 5].map((n) => edges(`cut[${n}]`, 'start')[0]?.scheduled ?? NaN);
     assert.deepEqual(
       starts,

@@ -47,7 +47,7 @@ describe('the tests of docs/guides/from-your-tests.md', function () {
     assert.match(stdout, /pass 1$/m);
   });
 
-  it('run in node:test, and fail with what the page shows', () => {
+  it('fail in node:test with the documented output', () => {
     const file = join(project.path(), 'scenarios/two-nodes.yml');
     const strict = readFileSync(file, 'utf8').replace(/within: 2s$/m, 'within: 200ms');
     writeFileSync(file, strict);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { chaosRun, measure, onlyReport } from './chaos-run.ts';
 
-it('an outage is seen that a run ends with, before any probe has given up', async function () {
+it('detects an outage at the end of a run, before any probe has timed out', async function () {
   this.timeout(600_000);
   const run = await chaosRun('test/lab/run/scenarios/late-outage.yml', '--kernel', 'embedded');
   const report = onlyReport(run);

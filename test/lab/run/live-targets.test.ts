@@ -5,7 +5,7 @@ import { chaosRun, onlyReport } from './chaos-run.ts';
 const SCENARIO = 'test/lab/run/scenarios/live-targets.yml';
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
-describe('targets that are decided in the run', function () {
+describe('targets that are resolved during the run', function () {
   this.timeout(600_000);
   let events: readonly RunEvent[] = [];
   let report: ReturnType<typeof onlyReport>;
@@ -19,17 +19,17 @@ describe('targets that are decided in the run', function () {
 
   function named(step: string): string {
     const found = events.find((event) => event.type === 'target' && event.step === step);
-    assert.ok(found?.type === 'target', `${step} was not named`);
+    assert.ok(found?.type === 'target', `${step} has no target event`);
     const links = new Set(found.directions.map(({ link }) => link));
     return `${found.by} is ${found.names.join(' ')}: ${[...links].join(' ')}`;
   }
 
-  it('are what the signal says at the moment of injection', () => {
+  it("use the signal's value at the time of injection", () => {
     assert.equal(named('master'), 'end: now gw.master is r1: to-r1');
     assert.equal(named('next'), 'end: now gw.master is r2: to-r2');
   });
 
-  it('are hit: whoever was master is none a moment later', () => {
+  it("receive the fault, so the master steps down shortly after", () => {
     const start = events.find((e) => e.type === 'edge' && e.step === 'next' && e.edge === 'on');
     assert.ok(start?.type === 'edge');
     const lost = events.find(
@@ -40,7 +40,7 @@ describe('targets that are decided in the run', function () {
     assert.deepEqual([...new Set(inForce.map((e) => (e.type === 'in-force' ? e.link : '')))], ['to-r2']);
   }); // prettier-ignore
 
-  it('that are nothing: not injected, inconclusive with the reason', () => {
+  it('are skipped when they match nothing, which makes the run inconclusive with a reason', () => {
     assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'nobody'));
     assert.equal(report.verdict.outcome, 'inconclusive');
     const why =
@@ -48,7 +48,7 @@ describe('targets that are decided in the run', function () {
     assert.match(report.verdict.reason, why);
   });
 
-  it('are in the report as what was hit', () => {
+  it('appear in the report with their resolved names', () => {
     const target = (step: string): string | undefined =>
       report.faults.find((fault) => fault.step === step)?.target;
     assert.match(target('master') ?? '', /to-r1/);

@@ -10,7 +10,7 @@ import { scratch } from '../../scratch.ts';
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 const NIGHTLY = 'run two-nodes --seeds 1..2 --jobs 1 --quiet --out nightly --junit all.xml';
 
-describe('a loop with an --out of its own', function () {
+describe('a batch with a fixed --out directory', function () {
   this.timeout(300_000);
   const { path } = scratch();
   const argv = [main, ...NIGHTLY.split(' ')];
@@ -34,12 +34,12 @@ describe('a loop with an --out of its own', function () {
     assert.deepEqual(
       readdirSync(within()).filter((name) => !pages.test(name)),
       ['two-nodes-1', 'two-nodes-2'],
-      'nothing else is left',
+      'no other files remain',
     );
     return { anew, stdout, junit: readFileSync(join(path(), 'all.xml'), 'utf8') };
   };
 
-  it('runs again each night; only one that was killed goes on, and says so', async () => {
+  it('reruns everything each time, but resumes a killed batch and reports that', async () => {
     const first = night();
     assert.doesNotMatch(first.junit, /kept/);
     assert.match(
@@ -66,9 +66,18 @@ describe('a loop with an --out of its own', function () {
     }
     killed.kill('SIGKILL');
     await ended;
-    assert.ok(!existsSync(join(path(), 'all.xml')), 'the JUnit file of the night before');
-    assert.ok(!existsSync(within('two-nodes-2/junit.xml')), 'that of a run of the night before');
-    assert.ok(existsSync(within('previous/two-nodes-2/report.html')), 'a run with no new one');
+    assert.ok(
+      !existsSync(join(path(), 'all.xml')),
+      'the JUnit file of the previous batch must be removed',
+    );
+    assert.ok(
+      !existsSync(within('two-nodes-2/junit.xml')),
+      'the JUnit file of a previous run must be removed',
+    );
+    assert.ok(
+      existsSync(within('previous/two-nodes-2/report.html')),
+      'a run that has no replacement yet must be kept',
+    );
 
     const rest = night();
     assert.deepEqual(rest.anew, [2]);
@@ -83,7 +92,7 @@ describe('a loop with an --out of its own', function () {
     assert.doesNotMatch(next.junit + next.stdout, /kept/);
   });
 
-  it('goes on with no run of another build', () => {
+  it('does not reuse runs from another build', () => {
     night();
     for (const seed of [1, 2]) writeFileSync(within(`two-nodes-${seed}`, 'unfinished-loop'), '');
     const run = runOf(2);

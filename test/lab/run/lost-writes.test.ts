@@ -4,7 +4,7 @@ import { chaosRun, measure, onlyReport, type Report } from './chaos-run.ts';
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
 /** What becomes of acknowledged writes, by the daemons' own manuals. */
-describe('writes that users were told are kept', function () {
+describe('durability of acknowledged writes', function () {
   this.timeout(900_000);
 
   const run = async (scenario: string, ...set: readonly string[]): Promise<Report> =>
@@ -13,7 +13,7 @@ describe('writes that users were told are kept', function () {
   const failed = ({ checks }: Report): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
 
-  it('PostgreSQL loses them where commits wait for nobody, the same ones each time', async () => {
+  it('loses the same PostgreSQL writes in each run with local commits', async () => {
     const report = await run('postgres-two-primaries', '--set', 'commit=local');
     assert.deepEqual(failed(report), ['no acknowledged write is lost'], report.verdict.reason);
     // the old primary took five a second for as long as it was cut off, and until it was rewound
@@ -22,14 +22,14 @@ describe('writes that users were told are kept', function () {
     assert.equal(again.digest, report.digest);
   });
 
-  it('PostgreSQL loses none where they wait for the standby, and its users wait', async () => {
+  it('loses no PostgreSQL writes with synchronous commits, but makes clients wait', async () => {
     const report = await run('postgres-two-primaries');
     assert.deepEqual(failed(report), [], report.verdict.reason);
     assert.equal(measure(report, 'lost'), 0);
     assert.ok(measure(report, 'outage-a') > 15_000);
   });
 
-  it('Redis loses those of the whole cut', async () => {
+  it('loses the Redis writes of the whole cut', async () => {
     const report = await run('redis-two-masters', '--set', 'min-replicas=0');
     assert.deepEqual(
       failed(report),
@@ -39,7 +39,7 @@ describe('writes that users were told are kept', function () {
     assert.ok(measure(report, 'lost-span') > 30_000);
   });
 
-  it('Redis loses those of a few seconds with min-replicas-to-write, the same ones each time', async () => {
+  it('loses the same few seconds of Redis writes in each run with min-replicas-to-write', async () => {
     const report = await run('redis-two-masters');
     assert.deepEqual(failed(report), [], report.verdict.reason);
     assert.ok(measure(report, 'lost') > 0);

@@ -10,7 +10,7 @@ interface DosedReport extends Report {
   })[];
 }
 
-describe('a run whose faults do not do what is asked of them', function () {
+describe('a run whose faults do not have the configured effect', function () {
   this.timeout(600_000);
   let run: ChaosRun;
 
@@ -18,7 +18,7 @@ describe('a run whose faults do not do what is asked of them', function () {
     run = await chaosRun(SCENARIO, '--kernel', 'embedded', '--clock', 'warp');
   });
 
-  it('is inconclusive, though every check passes, and says which fault and why', () => {
+  it('is inconclusive although every check passes, and names the fault and the reason', () => {
     assert.equal(run.code, 2, run.output);
     const report = onlyReport(run) as DosedReport;
     assert.deepEqual([...new Set(report.checks.map(({ outcome }) => outcome))], ['pass']);
@@ -32,7 +32,7 @@ describe('a run whose faults do not do what is asked of them', function () {
     );
   });
 
-  it('says of a fault that met no packet that it met none', () => {
+  it('reports that no packet hit an idle fault', () => {
     const { faults } = onlyReport(run) as DosedReport;
     const silent = faults.find(({ step }) => step === 'silent');
     assert.deepEqual(

@@ -48,7 +48,10 @@ describe('an ordinary user', function () {
     const able =
       process.getuid?.() === 0 && chaos(USERS[0], 'kernel', 'info').stdout.includes('warp');
     if (able) return;
-    assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run it');
+    assert(
+      process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
+      'this machine cannot run the test',
+    );
     this.skip();
   });
 
@@ -56,7 +59,7 @@ describe('an ordinary user', function () {
     rmSync(base, { recursive: true, force: true });
   });
 
-  it('runs the kernel that root has built, in warp; and everybody gets the same run', () => {
+  it('uses the kernel that root has built, and gets the same run as every other user', () => {
     const digests = USERS.map((user) => {
       const home = join(base, `${user}`);
       mkdirSync(home, { recursive: true });
@@ -80,7 +83,7 @@ describe('an ordinary user', function () {
     assert.equal(new Set(digests).size, 1, digests.join(' '));
   });
 
-  it('runs with images of his own where root has made none, and without sub-ids', () => {
+  it('runs with imported images when root has built none, and without subordinate UIDs', () => {
     const [user] = USERS;
     const home = join(base, 'own-images');
     mkdirSync(home);
@@ -105,7 +108,7 @@ describe('an ordinary user', function () {
     assert.equal(status, 0, `${stdout}${stderr}`);
   });
 
-  it('runs containers, by the containerlab that is his own and the images that root has built', function () {
+  it('runs containers with a private containerlab and the images that root has built', function () {
     const docker = guestDockerHere();
     if (docker === undefined) this.skip();
     const [user] = USERS;

@@ -14,7 +14,7 @@ const ROUTER = {
 const OTHER_CPU = 'glibc.cpu.hwcaps=-AVX2,-AVX512F,-AVX512VL,-AVX512BW,-BMI2,-ERMS,-FSRM,-RTM';
 const THIS_CPU = OTHER_CPU.replaceAll(/-./g, '-Q');
 
-describe('a pair of keepalived beside an FRR', function () {
+describe('a keepalived pair and an FRR router', function () {
   this.timeout(600_000);
   const made: string[] = [];
   after(() => {
@@ -56,7 +56,7 @@ describe('a pair of keepalived beside an FRR', function () {
     return run.logs[0] ?? '';
   }
 
-  it('does the same where its libraries take their functions for another CPU', async () => {
+  it('produces the same run when libraries select functions for another CPU', async () => {
     assert.equal(await log(OTHER_CPU), await log(THIS_CPU));
   });
 });

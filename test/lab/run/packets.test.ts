@@ -17,7 +17,7 @@ import { SEED } from './chaos-run.ts';
 const SCENARIO = resolve('test/lab/run/scenarios/packets.yml');
 
 /** Needs tshark, which reads what chaos wrote: `./setup --tests` installs it. */
-describe('frames for Wireshark', function () {
+describe('frame captures for Wireshark', function () {
   this.timeout(600_000);
   let directory;
   before(() => {
@@ -71,7 +71,7 @@ describe('frames for Wireshark', function () {
     assert.deepEqual(found.map(Number), Array(hitBy(step, run)).fill(2));
   }
 
-  it('are the same, of the same run, whether it has kept them or is made again for them', () => {
+  it('are identical whether they are captured during the run or by a replay', () => {
     chaos(0, 'run', SCENARIO, '--seed', SEED, '--frames', '--out', 'kept');
     for (const file of ['events.ndjson', 'frames.bin'])
       assert.ok(readFileSync(at(`kept/${file}`)).equals(readFileSync(at(`run/${file}`))), file);
@@ -81,7 +81,7 @@ describe('frames for Wireshark', function () {
     assert.ok(!readdirSync(directory).includes('reports'));
   });
 
-  it('are not written where that gives another run', () => {
+  it('are not written when the replay differs from the run', () => {
     cpSync(at('plain'), at('other'), { recursive: true });
     const run = JSON.parse(readFileSync(at('other/run.json'), 'utf8'));
     run.plan.seed += 1;
@@ -94,7 +94,7 @@ describe('frames for Wireshark', function () {
     assert.deepEqual(readdirSync(at('other')), readdirSync(at('plain')));
   });
 
-  it('have a comment where a fault has dropped or copied them, on as many as it has counted', () => {
+  it('have a comment on exactly the frames that a fault dropped or duplicated', () => {
     for (const step of ['lossy', 'dead', 'far']) assertDropped(step);
     assert.equal(
       tshark('frame.comment == "duplicated by twice"', 'frame.number').length,
@@ -102,14 +102,14 @@ describe('frames for Wireshark', function () {
     );
   });
 
-  it('have one where tshark finds a wrong checksum, and none of those is called dropped', () => {
+  it('mark frames with a bad checksum as corrupted, not as dropped', () => {
     const said = tshark('icmp.checksum.status == "Bad"', 'frame.comment');
     assert.deepEqual(new Set(said), new Set(['corrupted by noisy']));
     assert.ok(tshark('udp && frame.comment == "corrupted by noisy"', 'frame.number').length > 0);
     assert.deepEqual(tshark('frame.comment contains "dropped by noisy"', 'frame.number'), []);
   });
 
-  it('say how long they were delayed', () => {
+  it('show the delay of each frame', () => {
     const said = tshark(
       'frame.comment contains "delayed by far" && frame.time_epoch < 16',
       'frame.comment',
@@ -118,14 +118,14 @@ describe('frames for Wireshark', function () {
     for (const comment of said) assert.match(comment, /^delayed by far: 25(\.\d+)? ms$/u);
   });
 
-  it('are at both ends of their link otherwise, with their tag, at the times of the report', () => {
+  it('show other frames at both ends of their link, with their VLAN tag and report times', () => {
     const second = 'icmp.type == 8 && frame.time_epoch >= 4.5 && frame.time_epoch < 5.5';
     const ends = (filter) => tshark(`${second} && ${filter}`, 'frame.interface_name');
     assert.deepEqual(ends('!vlan'), Array(100).fill(['left:eth1', 'right:eth1']).flat());
     assert.deepEqual(ends('vlan.id == 7'), Array(10).fill(['left:eth2', 'right:eth2']).flat());
   });
 
-  it('say that their file was cut short, and refuse one that is none', () => {
+  it('report a truncated frames file, and reject a corrupt one', () => {
     cpSync(at('run'), at('cut'), { recursive: true });
     assert.doesNotMatch(chaos(0, 'pcap', 'cut'), /missing/u);
     truncateSync(at('cut/frames.bin'), 200_001);
@@ -150,12 +150,12 @@ describe('frames for Wireshark', function () {
     return spawnSync(program, argv, { cwd: directory, encoding: 'utf8' });
   }
 
-  it('go to a reader who leaves early', () => {
+  it('tolerate a reader that exits early', () => {
     const { status, stdout, stderr } = inShell('"$@" pcap run -o - | head -c 4');
     assert.deepEqual([status, stdout], [0, '\n\r\r\n'], stderr);
   });
 
-  it('say that the disk is full, and not that the run is another', function () {
+  it('report a full disk instead of a differing run', function () {
     if (process.getuid() !== 0) this.skip();
     const small = 'mkdir small && mount -t tmpfs -o size=1500k tmpfs small && cp -r plain small';
     const { status, stderr } = inShell(
@@ -167,7 +167,7 @@ describe('frames for Wireshark', function () {
     assert.match(stderr, /the replay of \S+ failed: .*no space left/u);
   });
 
-  it('are kept in real time, which cannot be had again', () => {
+  it('are stored for real-time runs, which cannot be replayed', () => {
     const place = ['--kernel', 'host', '--allow-inconclusive'];
     chaos(0, 'run', 'two-nodes', ...place, '--frames', '--out', 'live');
     assert.doesNotMatch(chaos(0, 'pcap', 'live'), /missing/u);

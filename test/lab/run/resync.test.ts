@@ -16,13 +16,13 @@ describe('a Galera member that was cut off', function () {
   const failed = ({ checks }: Report): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
 
-  it('is sent what it missed, and nobody waits', async () => {
+  it('receives the missed writes without an outage', async () => {
     const report = await run();
     assert.deepEqual(failed(report), [], report.verdict.reason);
     assert.equal(measure(report, 'copying'), 0);
   });
 
-  it('gets a copy where its cache does not reach back, and all wait', async () => {
+  it('receives a full copy when the cache is too small, which causes an outage', async () => {
     const report = await run('cache=1MiB');
     assert.deepEqual(failed(report), [GOES_ON], report.verdict.reason);
     assert.ok(measure(report, 'copying') > 10);

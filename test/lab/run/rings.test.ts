@@ -8,11 +8,11 @@ const RINGS = Number(process.env['CHAOS_TEST_RINGS'] ?? 3);
 const FIRST = Number(process.env['CHAOS_TEST_FIRST_RING'] ?? 14);
 
 /** CHAOS_TEST_FIRST_RING=1 CHAOS_TEST_RINGS=100 tries a hundred. */
-describe('rings of switches whose cables are cut and healed', function () {
+describe('rings of switches whose links are cut and restored', function () {
   this.timeout(RINGS * 300_000);
   const directory = scratch();
 
-  it(`frames go round in some of ${RINGS}, and lab time goes on in all`, async () => {
+  it(`form a loop in some of ${RINGS} rings, and never stall lab time`, async () => {
     const most: number[] = [];
     for (let seed = FIRST; seed < FIRST + RINGS; seed++) {
       const scenario = writeRing(directory.path(), seed);
@@ -22,14 +22,14 @@ describe('rings of switches whose cables are cut and healed', function () {
       most.push(measure(report, 'frames'));
     }
     // spanning tree's own hellos and the probe are a hundred a second
-    assert.ok(Math.max(...most) > 20_000, `no ring was ever closed: ${most.join(' ')} frames/s`);
+    assert.ok(Math.max(...most) > 20_000, `no ring formed a loop: ${most.join(' ')} frames/s`);
   });
 
-  it('frames that fill slow links do not keep the hellos back that end it', async () => {
+  it('end a loop even when its frames saturate slow links', async () => {
     const scenario = writeRing(directory.path(), FIRST, '5mbit');
     const run = await chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.ok(measure(report, 'frames') > 20_000, 'the ring was never closed');
+    assert.ok(measure(report, 'frames') > 20_000, 'the ring never formed a loop');
   });
 });

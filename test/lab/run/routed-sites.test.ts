@@ -19,7 +19,7 @@ function assertMeasures(report: Report, ranges: Record<string, readonly [number,
 }
 
 /** What docs/findings says of these scenarios, as far as it does not depend on luck. */
-describe('routing between sites, against a stretched VLAN', function () {
+describe('routing between sites, compared with a stretched VLAN', function () {
   this.timeout(600_000);
 
   it('EVPN without flooding keeps storms and BPDUs at their site, but not a duplicate MAC address', async () => {
@@ -33,7 +33,7 @@ describe('routing between sites, against a stretched VLAN', function () {
     });
   });
 
-  it('a host route waits for the hold time, VRRP for adverts and ARP caches, and both reset sessions', async () => {
+  it('a host route waits for the hold time, VRRP waits for advertisements and ARP caches, and both reset sessions', async () => {
     assertMeasures(await passingRun('host-route-failover', 'timers=plain'), {
       'dead-routed': [5.9, 9.3],
       'dead-stretched': [2.5, 3.7],
@@ -48,7 +48,7 @@ describe('routing between sites, against a stretched VLAN', function () {
     });
   });
 
-  it('a health check withdraws the route of a hung server, and under loss of a healthy one', async () => {
+  it('a health check withdraws the route of a hung server, and of a healthy server under loss', async () => {
     // at this loss three checks in four fail at the handshake
     assertMeasures(await passingRun('route-health-injection', 'loss=50%', 'lasting=12s'), {
       'unchecked-outage[hang]': [9, 12.1],

@@ -32,11 +32,11 @@ async function printed(options: string): Promise<readonly [stdout: string, stder
   return said;
 }
 
-describe('run, for other programs', function () {
+describe('the library function run()', function () {
   this.timeout(600_000);
   const directory = scratch();
 
-  it('gives verdict, checks, measures and paths, and leaves the process alone', async () => {
+  it('returns the result, checks, measures and paths, without side effects on the process', async () => {
     const out = join(directory.path(), 'run');
     const [stdout, stderr] = await printed(JSON.stringify({ out, kernel: 'embedded' }));
     assert.equal(stderr, '');
@@ -44,11 +44,15 @@ describe('run, for other programs', function () {
     assert.equal(run.verdict.outcome, 'pass', stdout);
     assert(run.checks.length > 0 && run.measures.length > 0);
     assert.deepEqual([run.directory, run.handlers], [out, 0]);
-    assert.deepEqual([run.held, run.holds], [true, false], 'the layers of its images');
+    assert.deepEqual(
+      [run.held, run.holds],
+      [true, false],
+      'image layers are locked only during the run',
+    );
     assert(existsSync(run.reportPath));
   });
 
-  it('ends in good order by an AbortSignal', async () => {
+  it('stops cleanly on an AbortSignal', async () => {
     const out = JSON.stringify(join(directory.path(), 'run'));
     // told where it runs, it begins
     const log = `(line) => line.includes('real time') && setTimeout(() => ended.abort(), 3000)`;

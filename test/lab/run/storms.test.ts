@@ -7,27 +7,27 @@ const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 describe('a broadcast storm on real bridges and daemons', function () {
   this.timeout(600_000);
 
-  it('in a flat VLAN: at twice what a trunk carries users are gone; in a loop ten frames never end', async () => {
+  it('cuts off users in a flat VLAN at twice the trunk rate, and circulates ten frames forever in a loop', async () => {
     const run = await chaosRun('scenarios/flat-vlan-storm.yml', ...WARP);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.ok(measure(report, 'not-served[storm]') > 30, 'users');
-    assert.ok(measure(report, 'amplification[storm]') < 1.5, 'no loop to speak of');
+    assert.ok(measure(report, 'amplification[storm]') < 1.5, 'there should be no loop');
     // each of ten frames passes a segment hundreds of times a second
     assert.ok(measure(report, 'amplification[deaf]') > 500, 'a loop');
   });
 
-  it('over VXLAN: it crosses up to what the link carries, and storm control on one port ends it', async () => {
+  it('crosses VXLAN at up to the link rate, and is stopped by storm control on one port', async () => {
     const open = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'dci=500kbit', ...WARP);
     const report = onlyReport(open);
     assert.equal(report.verdict.outcome, 'pass', open.output);
     // 150 bytes in the tunnel: 417 a second, and a burst more after one in which the underlay was down
     const crossing = measure(report, 'storm-at-site-b');
     assert.ok(crossing > 400 && crossing < 500, String(crossing));
-    assert.ok(measure(report, 'not-served') > 50, 'users between the sites');
-    assert.ok(measure(report, 'underlay-downs') > 0, 'the underlay gives way');
+    assert.ok(measure(report, 'not-served') > 50, 'users between the sites should see an outage');
+    assert.ok(measure(report, 'underlay-downs') > 0, 'the underlay should fail');
     // of what a link at twelve times its rate takes, three adverts in a row are soon not a part
-    assert.ok(measure(report, 'dual-master') > 0, 'the gateway pair');
+    assert.ok(measure(report, 'dual-master') > 0, 'the gateway pair should have two masters');
     const shut = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'control=100', ...WARP);
     const controlled = onlyReport(shut);
     assert.equal(controlled.verdict.outcome, 'pass', shut.output);

@@ -19,24 +19,30 @@ const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 describe('a cut in a ring of STP switches', function () {
   this.timeout(600_000);
 
-  it('silent: max_age and twice the forward delay until the blocked port forwards', async () => {
+  it('takes max_age plus twice the forward delay to recover from a silent cut', async () => {
     const run = await chaosRun('scenarios/stp-silent-cut.yml', ...WARP);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     const seconds = measure(report, 'not-forwarding');
     const least = MAX_AGE_S + 2 * FORWARD_DELAY_S - HELLO_S;
     assert.ok(seconds >= least && seconds <= least + 2 * HELLO_S, `${seconds} s`);
-    assert.ok(measure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S, 'users wait about as long');
+    assert.ok(
+      measure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
+      'the user outage should be about as long',
+    );
   });
 
-  it('with loss of carrier: twice the forward delay, and the report tells the two apart', async () => {
+  it('takes twice the forward delay to recover from a carrier loss, which the report shows', async () => {
     const run = await chaosRun('scenarios/stp-carrier-cut.yml', ...WARP);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     const seconds = measure(report, 'not-forwarding');
     const most = 2 * (FORWARD_DELAY_S + TIMER_LATE_S) + CARRIER_LATE_S;
     assert.ok(seconds >= 2 * FORWARD_DELAY_S && seconds <= most, `${seconds} s`);
-    assert.ok(measure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S, 'users wait about as long');
+    assert.ok(
+      measure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
+      'the user outage should be about as long',
+    );
     const told = report.checks.find((c) => c.name === 'the link loses its carrier within 100 ms');
     assert.equal(told?.outcome, 'pass');
   });

@@ -15,7 +15,7 @@ async function figures(scenario, ...settings) {
 describe('gateways of a stretched VLAN', function () {
   this.timeout(600_000);
 
-  it('one that moves to the other site costs four crossings a round trip, and no session', async () => {
+  it('adds four crossings per round trip when the gateway moves to the other site, and keeps sessions', async () => {
     const within = await figures('tromboning');
     within('hops-before', 4);
     within('hops-after', 6);
@@ -24,7 +24,7 @@ describe('gateways of a stretched VLAN', function () {
     within('survived', 1, 2);
   });
 
-  it("on an asymmetric path a session hangs, and an answer that overtakes conntrackd's copy costs a second", async () => {
+  it("hangs a session on an asymmetric path, and loses a second when a response overtakes conntrackd's sync", async () => {
     const within = await figures('tromboning', 'routing=asymmetric', 'back=4ms');
     within('drops-before', 0);
     within('drops-after', 20, Infinity);
@@ -32,7 +32,7 @@ describe('gateways of a stretched VLAN', function () {
     within('request-after', 1000, 1200);
   });
 
-  it('a filter that lets only adverts through cuts a site off, once its ARP entry has run out', async () => {
+  it('cuts off a site after its ARP entry expires when a filter passes only VRRP advertisements', async () => {
     const within = await figures('gateway-per-site', 'leak=adverts');
     within('stale', 5, 55);
     within('outage-b', 25, 80);

@@ -15,7 +15,7 @@ type Edge = Extract<RunEvent, { type: 'edge' }>;
 type Second = Extract<RunEvent, { type: 'probe' }>;
 type Dose = Extract<RunEvent, { type: 'dose' }>;
 
-describe('a trace on a wire', function () {
+describe("a trace fault on a link", function () {
   this.timeout(600_000);
   let events: readonly RunEvent[] = [];
   let outcome = '';
@@ -32,7 +32,7 @@ describe('a trace on a wire', function () {
   const edges = (): readonly Edge[] =>
     events.filter((e): e is Edge & { t: number } => e.type === 'edge' && e.edge === 'row');
 
-  it('has an edge for each row, at its second, and begins again', () => {
+  it("applies each row at its time, and then repeats the trace", () => {
     assert.equal(outcome, 'pass');
     assert.deepEqual(
       edges().map(({ scheduled, row, fault }) => [scheduled, row, fault]),
@@ -40,7 +40,7 @@ describe('a trace on a wire', function () {
     );
   });
 
-  it('changes the wire when it is time: within a millisecond, and never before', () => {
+  it("changes the link within a millisecond of the scheduled time, and never early", () => {
     for (const { scheduled, from, to } of edges()) {
       assert.ok(from >= scheduled && to - scheduled < 1e6, `${String(to - scheduled)} ns late`);
     }
@@ -54,7 +54,7 @@ describe('a trace on a wire', function () {
     return of(first) * (1 - later) + of(first + 1) * later;
   }
 
-  it('delays packets of a second by what the rows of that second say', () => {
+  it("delays the packets of each second as its rows specify", () => {
     const seconds = events.filter(
       (e): e is Second & { t: number } =>
         e.type === 'probe' && e.since >= START_S * 1e9 && e.since < (START_S + ROWS - 2) * 1e9,
@@ -70,7 +70,7 @@ describe('a trace on a wire', function () {
     }
   });
 
-  it('loses what its rows ask of the frames that they met', () => {
+  it("drops frames at the loss rate that its rows specify", () => {
     const doses = events.filter((e): e is Dose & { t: number } => e.type === 'dose');
     const loss = doses.find(({ quantity, seen }) => quantity === 'loss' && seen > 10_000);
     assert.ok(loss !== undefined && loss.asked !== null && loss.measured !== null);

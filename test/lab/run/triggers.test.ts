@@ -11,7 +11,7 @@ const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 type Of<T extends RunEvent['type']> = Extract<RunEvent, { type: T }>;
 
 /** Steps that signals time, on a VRRP pair: their moments are those of the signals, to the nanosecond. */
-describe('steps that signals trigger', function () {
+describe('triggered steps', function () {
   this.timeout(600_000);
   let events: readonly RunEvent[] = [];
   let report: ReturnType<typeof onlyReport>;
@@ -37,7 +37,7 @@ describe('steps that signals trigger', function () {
     events = lines.map((line) => JSON.parse(line) as RunEvent);
   });
 
-  it('start when the condition has held, from the moment of the signal on', () => {
+  it('start after the hold time, counted from the signal change', () => {
     const tookOverNs = masterAt('r2', 10 * S);
     const downS = (tookOverNs - edge('first', 'start').from) / S;
     // the last advert was heard up to a second before, and timers are late by a tick
@@ -45,17 +45,17 @@ describe('steps that signals trigger', function () {
     assert.equal(edge('second', 'start').scheduled, tookOverNs + 0.2 * S);
   });
 
-  it('keep their lengths and distances', () => {
+  it('keep their durations and offsets', () => {
     assert.equal(edge('second', 'end').scheduled - edge('second', 'start').scheduled, S);
     assert.equal(edge('third', 'start').scheduled - edge('second', 'end').scheduled, 0.2 * S);
   });
 
-  it('end when the condition has held', () => {
+  it('end after the hold time of their end condition', () => {
     const backNs = masterAt('r1', edge('first', 'end').from);
     assert.equal(edge('third', 'end').scheduled, backNs + S);
   });
 
-  it('take effect at that moment: the room knows it ahead', () => {
+  it('take effect on time, because the link namespace knows the time in advance', () => {
     for (const step of ['second', 'third']) {
       for (const which of ['start', 'end'] as const) {
         const { scheduled, from, to } = edge(step, which);
@@ -64,7 +64,7 @@ describe('steps that signals trigger', function () {
     }
   });
 
-  it('leave the edges of the others alone', () => {
+  it('do not move the start or end of other steps', () => {
     assert.equal(edge('first', 'end').scheduled, 30 * S);
     assert.equal(edge('bursts', 'end').scheduled, 61 * S);
     const edges = events.filter((e) => e.type === 'edge');
@@ -72,7 +72,7 @@ describe('steps that signals trigger', function () {
     assert.equal(new Set(names).size, names.length, names.join(', '));
   });
 
-  it('say why, and are not injected when nothing triggers them', () => {
+  it('log their trigger, and are skipped when it never fires', () => {
     const why = events.filter((e) => e.type === 'triggered');
     assert.deepEqual(
       why.map(({ step, edge: which, text }) => `${step} ${which}: ${text}`),
@@ -84,7 +84,7 @@ describe('steps that signals trigger', function () {
     assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'never'));
   });
 
-  it('have windows where they really were; without one a check is inconclusive, with the reason', () => {
+  it('have windows at their actual times, and a check without its window is inconclusive with a reason', () => {
     const outcomes = report.checks.map(({ name, outcome }) => `${name}: ${outcome}`);
     assert.ok(outcomes.includes('never without a master: pass'), outcomes.join('\n'));
     assert.ok(outcomes.includes('not to be judged: inconclusive'), outcomes.join('\n'));
@@ -97,7 +97,7 @@ describe('steps that signals trigger', function () {
     assert.ok(Math.abs(measure(report, 'longest') - heldNs / S) < 1e-6);
   });
 
-  it('make the same run again', async () => {
+  it('produce an identical second run', async () => {
     assert.equal(onlyReport(await chaosRun(SCENARIO, ...WARP)).digest, report.digest);
   });
 });
@@ -105,7 +105,7 @@ describe('steps that signals trigger', function () {
 describe('scenarios/second-failure.yml', function () {
   this.timeout(600_000);
 
-  it('the second failure comes 200 ms into the convergence, and costs its own time', async () => {
+  it('injects the second failure 200 ms into the convergence, which extends the outage', async () => {
     const report = onlyReport(await chaosRun('scenarios/second-failure.yml', ...WARP));
     assert.equal(report.verdict.outcome, 'pass', report.verdict.reason);
     const blackoutS = measure(report, 'blackout');

@@ -8,11 +8,11 @@ import { chaosRun } from './chaos-run.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-describe('what nodes are made of', function () {
+describe('node images', function () {
   this.timeout(600_000);
   const { path } = scratch();
 
-  it('is the version that the lab asks for: FRR 8 and FRR 10 in one lab, addresses and routes of frr.conf in both', async () => {
+  it('run FRR 8 and FRR 10 in one lab, and apply the addresses and routes of frr.conf in both', async () => {
     const router = (n, other, lan, far) => {
       writeFileSync(join(path(), `r${n}.daemons`), 'ospfd=no\n');
       writeFileSync(
@@ -47,7 +47,7 @@ recovery: {until: ready, at-most: 10s}
     assert.deepEqual(started('new'), ['mgmtd', 'zebra', 'staticd']);
   });
 
-  it('is compared by a sweep over versions, a column each, with the version that ran', async () => {
+  it('can be compared in a sweep, with one column per version that shows the actual version', async () => {
     const lab = `name: swept
 topology:
   nodes:
@@ -79,7 +79,7 @@ measure: {blackout: {time: not far.ok, during: cut}}
     );
   });
 
-  it('takes whatever they write: no file of the machine is another afterwards, on either kernel', async () => {
+  it('absorb all writes, so that no host file changes on either kernel', async () => {
     const name = `chaos-${String(process.pid)}-was-here`;
     const write = `n=0
 for d in / /boot /dev/shm /home /media /mnt /opt /root /run /srv /tmp /var $(find /etc /usr /var -maxdepth 2 -type d); do

@@ -57,12 +57,12 @@ function model(p: number, chances: 1 | 2): { readonly mean: number; readonly dev
   return { mean, deviation: Math.sqrt(variance) };
 }
 
-describe('VRRP under random loss towards the backup', function () {
+describe('VRRP under random loss toward the backup', function () {
   this.timeout(1_800_000);
   const directory = scratch();
 
   for (const percent of PERCENTS) {
-    it(`dual-master episodes at ${percent} %: ${SEEDS} seeds agree with the model, and none is another`, async () => {
+    it(`matches the model's dual-master episodes at ${percent} % loss, over ${SEEDS} distinct seeds`, async () => {
       const scenario = join(directory.path(), 'vrrp-loss.yml');
       const longer = readFileSync(join(root, 'scenarios/vrrp-loss.yml'), 'utf8')
         .replace('for: 10m', `for: ${LOSSY_S}s`)

@@ -5,10 +5,10 @@ import { chaosRun, measure, onlyReport } from './chaos-run.ts';
 const MASTER_DOWN_S = [0.78, 1.09] as const;
 const DEAD_S = 3;
 
-describe('the first scenario, before there is an embedded kernel', function () {
+describe('scenarios/vrrp-silent-cut.yml, which needs no embedded kernel', function () {
   this.timeout(600_000);
 
-  it("has its verdict on the host's kernel", async () => {
+  it('passes on the host kernel', async () => {
     const run = await chaosRun('scenarios/vrrp-silent-cut.yml', '--kernel', 'host');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
@@ -17,7 +17,7 @@ describe('the first scenario, before there is an embedded kernel', function () {
     assert(measure(report, 'dual-master') > 0, run.output);
   });
 
-  it('has the same in the embedded one, to the timers of VRRP', async () => {
+  it('passes in the embedded kernel, with times that match the VRRP timers', async () => {
     const run = await chaosRun('scenarios/vrrp-silent-cut.yml', '--kernel', 'embedded');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);

@@ -18,7 +18,7 @@ describe('two masters after a command, a delay and a black hole', function () {
   this.timeout(600_000);
   const { path } = scratch();
 
-  it('are told as a chain of events, and chaos why proves that they need the black hole', async () => {
+  it('are explained by a chain of events, and chaos why identifies the black hole as the cause', async () => {
     const run = join(path(), 'run');
     const made = await command(['run', scenario, '--seed', SEED, '--out', run], path());
     assert.equal(made.code, 1, made.stderr);

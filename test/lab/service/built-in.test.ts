@@ -32,7 +32,7 @@ describe('MariaDB servers in a lab with a date', function () {
   });
 });
 
-describe('a lab whose settings get lost', function () {
+describe('a lab with ignored settings', function () {
   this.timeout(900_000);
 
   it('is inconclusive, and its event log names each setting', async () => {

@@ -9,17 +9,17 @@ function cut(cluster: string, fencing: string): Promise<ChaosRun> {
   return chaosRun(scenario, '--kernel', 'embedded', ...set);
 }
 
-describe('two corosync nodes with a floating address, when they do not hear each other', function () {
+describe('two partitioned corosync nodes with a floating address', function () {
   this.timeout(600_000);
 
-  it('have it twice without fencing: both believe to have the majority', async () => {
+  it('both hold the address without fencing, because both claim the majority', async () => {
     const report = onlyReport(await cut('two-nodes', 'no-fencing'));
     assert.equal(report.verdict.outcome, 'fail');
     assert.ok(measure(report, 'twice') > 25);
     assert.ok(measure(report, 'split') > 25);
   });
 
-  it('have it once with fencing: one turns the other off, and the same way again', async () => {
+  it('only one holds the address with fencing, and the run is repeatable', async () => {
     const run = await cut('two-nodes', 'fencing');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
@@ -28,7 +28,7 @@ describe('two corosync nodes with a floating address, when they do not hear each
     assert.equal(onlyReport(await cut('two-nodes', 'fencing')).digest, report.digest);
   });
 
-  it('have it once with a quorum device: one of them has no majority', async () => {
+  it('only one holds the address with a quorum device', async () => {
     const run = await cut('quorum-device', 'no-fencing');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
@@ -44,11 +44,11 @@ describe('three corosync members', function () {
     run = await chaosRun(path, '--kernel', 'embedded');
   });
 
-  it('are two majorities while one of them has not noticed that the others go on without it', () => {
+  it('shows two majorities until the isolated member notices the partition', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
 
-  it('do not tell what one believes that stands still', () => {
+  it('reports the state of a paused member as unknown', () => {
     const known = onlyReport(run).measures.find(({ name }) => name === 'known-still')?.value ?? 0;
     // until the next time that it is asked, every 500 ms, and does not answer
     assert.ok(known < 0.6, run.output);

@@ -4,23 +4,23 @@ import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.t
 
 const scenario = fileURLToPath(new URL('etcd.yml', import.meta.url));
 
-describe('an etcd cluster, in the warp clock', function () {
+describe('an etcd cluster with the warp clock', function () {
   this.timeout(600_000);
   let run: ChaosRun;
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
   });
 
-  it('elects another leader, and has its members back with their data', () => {
+  it('elects a new leader, and its members return with their data', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     assert.ok(measure(onlyReport(run), 'elections') >= 3);
   });
 
-  it('is not known as a whole while a member stands still', () => {
+  it('reports cluster-wide signals as unknown while a member is paused', () => {
     assert.match(run.logs[0] ?? '', /"signal":"db.leaders","value":null/);
   });
 
-  it('does the same again', async () => {
+  it('repeats the run identically', async () => {
     const again = await chaosRun(scenario, '--kernel', 'embedded');
     assert.equal(onlyReport(again).digest, onlyReport(run).digest);
   });

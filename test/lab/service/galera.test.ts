@@ -4,25 +4,25 @@ import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.t
 
 const scenario = fileURLToPath(new URL('galera.yml', import.meta.url));
 
-describe('a Galera cluster with an arbitrator, in the warp clock', function () {
+describe('a Galera cluster with an arbitrator and the warp clock', function () {
   this.timeout(900_000);
   let run: ChaosRun;
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
   });
 
-  it('goes on where the arbitrator is, and loses nothing', () => {
+  it("continues on the arbitrator's side and loses no writes", () => {
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.ok(measure(report, 'outage-a') > 15_000);
     assert.ok(measure(report, 'outage-b') < 12_000);
   });
 
-  it('tells those who are cut off that it takes no writes', () => {
+  it('rejects writes on the isolated side', () => {
     assert.match(run.logs[0] ?? '', /"told":"failed","problem":"ER_UNKNOWN_COM_ERROR"/);
   });
 
-  it('does the same again', async () => {
+  it('repeats the run identically', async () => {
     const again = await chaosRun(scenario, '--kernel', 'embedded');
     assert.equal(onlyReport(again).digest, onlyReport(run).digest);
   });

@@ -9,10 +9,10 @@ import { chaosRun, measure, onlyReport, type Report } from '../run/chaos-run.ts'
 
 const fileOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-describe('haproxy in front of Redis, in the warp clock', function () {
+describe('HAProxy in front of Redis with the warp clock', function () {
   this.timeout(900_000);
 
-  it('is paused and killed by its name, and only its own site notices', async () => {
+  it('can be paused and killed by name, which affects only its site', async () => {
     const run = await chaosRun(fileOf('haproxy.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
@@ -24,7 +24,7 @@ describe('haproxy in front of Redis, in the warp clock', function () {
     return onlyReport(await chaosRun(scenario, '--kernel', 'embedded', ...set));
   };
 
-  it('serves two masters in turn where it asks them for their role', async () => {
+  it('alternates between two masters if it checks their roles', async () => {
     const report = await withMasterBy('role');
     const failed = report.checks.filter(({ outcome }) => outcome !== 'pass');
     assert.deepEqual(
@@ -39,17 +39,17 @@ describe('haproxy in front of Redis, in the warp clock', function () {
     assert.ok(measure(report, 'lost-b') > 10);
   });
 
-  it('serves the one that most sentinels name', async () => {
+  it('uses the master that most sentinels name', async () => {
     const report = await withMasterBy('sentinels');
     assert.equal(report.verdict.outcome, 'pass', report.verdict.reason);
   });
 });
 
-describe('haproxy beside keepalived, of a package that the lab adds', function () {
+describe('HAProxy as an added package next to keepalived', function () {
   this.timeout(900_000);
   const directory = scratch();
 
-  it('is started, killed and followed by the floating address; the lab has its version locked', async () => {
+  it('starts, fails over the floating address when killed, and gets a locked version', async () => {
     // Debian's archive has no old versions, so a lock in this repository would not last
     cpSync(fileOf('balancers'), directory.path(), { recursive: true });
     const run = await chaosRun(join(directory.path(), 'balancers.yml'), '--kernel', 'embedded');

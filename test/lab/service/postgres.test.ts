@@ -4,7 +4,7 @@ import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.t
 
 const scenario = fileURLToPath(new URL('postgres.yml', import.meta.url));
 
-describe('PostgreSQL over two sites, in the warp clock', function () {
+describe('PostgreSQL across two sites with the warp clock', function () {
   this.timeout(900_000);
   let run: ChaosRun;
   before(async () => {
@@ -16,7 +16,7 @@ describe('PostgreSQL over two sites, in the warp clock', function () {
     assert.ok(measure(onlyReport(run), 'two-primaries') > 10);
   });
 
-  it('tells how much the old primary has written for nobody', () => {
+  it('measures the writes that only the old primary has', () => {
     assert.ok(measure(onlyReport(run), 'parted') > 10_000);
   });
 });

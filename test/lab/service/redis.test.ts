@@ -4,14 +4,14 @@ import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.t
 
 const scenario = fileURLToPath(new URL('redis.yml', import.meta.url));
 
-describe('Redis with Sentinel over two sites, in the warp clock', function () {
+describe('Redis with Sentinel across two sites with the warp clock', function () {
   this.timeout(900_000);
   let run: ChaosRun;
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
   });
 
-  it('has two masters until the old one hears of the new one', () => {
+  it('has two masters until the old one learns of the new one', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     assert.ok(measure(onlyReport(run), 'two-masters') > 10);
     assert.ok(measure(onlyReport(run), 'parted') > 0);

@@ -49,7 +49,7 @@ interface Pids {
 }
 
 /** A run in a router of FRR that is up before it and after it: a lab that somebody else holds. */
-describe('a run that acts outside a sandbox and is killed', function () {
+describe('a killed run outside a sandbox', function () {
   this.timeout(INSTANTS * 60_000 + 60_000);
   let machine: Machine;
   let lab: ChildProcess;
@@ -119,7 +119,7 @@ describe('a run that acts outside a sandbox and is killed', function () {
     for (let waitedMs = 0; ; waitedMs += 200) {
       const change = difference(before, await state());
       if (change === '') break;
-      assert(waitedMs < SETTLES_WITHIN_MS, `the node is not as before, ${when}: ${change}`);
+      assert(waitedMs < SETTLES_WITHIN_MS, `the node was not restored, ${when}: ${change}`);
       await sleep(200);
     }
     assert.deepEqual(machine.fingerprint(), untouched, when);
@@ -137,7 +137,7 @@ describe('a run that acts outside a sandbox and is killed', function () {
     let output = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
     while (!output.includes('\n')) {
-      assert.equal(child.exitCode, null, 'the runner does not start');
+      assert.equal(child.exitCode, null, 'the runner did not start');
       await sleep(5);
     }
     const pids = JSON.parse(output.slice(0, output.indexOf('\n'))) as Pids;
@@ -149,7 +149,7 @@ describe('a run that acts outside a sandbox and is killed', function () {
   async function acting({ child, directory }: Started): Promise<void> {
     const journal = join(directory, 'undo.ndjson');
     while (!existsSync(journal) || statSync(journal).size === 0) {
-      assert.equal(child.exitCode, null, 'the run ended before it acted');
+      assert.equal(child.exitCode, null, 'the run ended before its first change');
       await sleep(5);
     }
   }
@@ -168,7 +168,7 @@ describe('a run that acts outside a sandbox and is killed', function () {
     if (started !== undefined) await end(started);
   });
 
-  it(`at any of ${INSTANTS} instants leaves the node and the machine as they were`, async () => {
+  it(`restores the node and the machine after a kill at any of ${INSTANTS} instants`, async () => {
     for (let n = 0; n < INSTANTS; n++) {
       const run = await startRun(Math.floor(random() * 1e9));
       const isStarting = n < WHILE_STARTING;
@@ -188,11 +188,11 @@ describe('a run that acts outside a sandbox and is killed', function () {
       await end(run);
       await settled();
     }
-    assert(seen.left > INSTANTS / 2, `there was something to undo at ${seen.left} instants only`);
+    assert(seen.left > INSTANTS / 2, `only ${seen.left} instants had steps to undo`);
     assert.deepEqual([...seen.problems], []);
   });
 
-  it('has a watchdog that no signal of a terminal ends, and that does its work then', async () => {
+  it('has a watchdog that survives terminal signals and then cleans up', async () => {
     const run = await startRun(1);
     const watchdog = readProcess(run.pids.watchdog);
     assert.equal(watchdog?.session, run.pids.watchdog);
@@ -310,5 +310,5 @@ async function said(stream: NodeJS.ReadableStream | null, pattern: RegExp): Prom
     text += chunk.toString();
     if (pattern.test(text)) return;
   }
-  assert.fail(`it ended: ${text}`);
+  assert.fail(`the stream ended: ${text}`);
 }

@@ -34,7 +34,7 @@ const LEFT: Readonly<Record<StoreName, readonly string[]>> = {
   mariadb: ['mariadb', '-uroot', '-N', '-e', "show databases like 'chaos'"],
 };
 
-describe('records of a ledger in databases that outlive its run', function () {
+describe('ledger records in databases that outlive the run', function () {
   this.timeout(300_000);
   const nodes = new FoundNodes();
   let holder: ChildProcess | undefined;
@@ -112,7 +112,7 @@ describe('records of a ledger in databases that outlive its run', function () {
       return (await node.exec(LEFT[store], { timeoutMs: 20_000 })).stdout.trim();
     };
 
-    it(`are gone from ${store}, and nothing but them`, async () => {
+    it(`removes only the ledger's records from ${store}`, async () => {
       for (const ledger of ['orders-1', 'bills-2']) await write(ledger);
       assert.notEqual(await left(), '');
       await cleanUp('orders-1');

@@ -5,7 +5,7 @@ import { arp, ipv4, ipv6 } from './frames.ts';
 import { RoomNamespace } from './room-namespace.ts';
 
 /** Needs root. The kernel keeps one VLAN tag beside the frame, where a packet socket does not see it by itself. */
-describe('the capture of control frames', () => {
+describe('control frame capture', () => {
   let room: RoomNamespace;
   let capture: PacketCapture;
   before(() => {
@@ -33,7 +33,7 @@ describe('the capture of control frames', () => {
   const tags = ['', '8100000a', '8100e00a', '88a80064', '88a800648100000a', '810000648100000a'];
 
   for (const tag of tags) {
-    it(`keeps the tags of a frame: ${tag === '' ? 'none' : tag}`, () => {
+    it(`preserves a frame's VLAN tags: ${tag === '' ? 'none' : tag}`, () => {
       for (const plain of vrrp) {
         const frame = Buffer.concat([
           plain.subarray(0, 12),

@@ -85,7 +85,7 @@ describe('direct wires', function () {
     }
   }
 
-  it('lose, one way, what they are asked to lose, and count it', async () => {
+  it('drop and count frames in one direction', async () => {
     assert.match(ping(), /3 received/);
     const edge = await lab.edge('1', [{ ...AB, kind: 'cut' }]);
     assert.deepEqual(edge.inForce, [
@@ -98,7 +98,7 @@ describe('direct wires', function () {
     assert.match(ping(), /3 received/);
   });
 
-  it('lose frames without the sender being told', async () => {
+  it('drop frames without notifying the sender', async () => {
     await lab.edge('1', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
     // IP_RECVERR makes the kernel tell of a queue that is full
     const send = `import socket
@@ -109,7 +109,7 @@ print([s.sendto(b"x" * 600, ("10.0.0.2", 9)) for _ in range(3)])`;
     assert.equal((await doses())[0]?.hit, 3);
   });
 
-  it('refuse, and tell the sender, whatever is lost the other way', async () => {
+  it('deliver a reject reply even if the reverse direction is cut', async () => {
     assert.match(ping(), /3 received/);
     const match = { protocol: 'tcp', opens: true } as const;
     await lab.edge('1', [
@@ -126,7 +126,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     assert.deepEqual([told?.seen, told?.hit], [1, 1]);
   });
 
-  it('show control frames before any fault, and those that arrive', async () => {
+  it('capture control frames before any fault and on arrival', async () => {
     const frames = [bpdu(), arp(1, '10.0.0.1', '10.0.0.2'), ipv4(112, Buffer.alloc(20)), ipv4(17, udp(1, 2))]; // prettier-ignore
     const seen = async (stage: 'in' | 'out', count: number, from: number): Promise<Buffer[]> => {
       const found: Buffer[] = [];
@@ -156,7 +156,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     assert.deepEqual(await seen('out', 2, from), control.slice(0, 2));
   });
 
-  it('copy, and a copy is not copied again', async () => {
+  it('duplicate frames without duplicating the copies', async () => {
     const copy: WireWant = { ...AB, kind: 'impair', match: { protocol: 'icmp' }, impairment: { duplicateRatio: 1 } }; // prettier-ignore
     await lab.edge('1', [copy]);
     assert.match(ping(), /3 received, \+2 duplicates|3 received, \+3 duplicates/);
@@ -164,7 +164,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     assert.deepEqual([dose?.seen, dose?.hit], [3, 3]);
   });
 
-  it('survive a node that flushes its rules', async () => {
+  it('keep faults active when a node flushes its ruleset', async () => {
     assert.match(ping(), /3 received/);
     await lab.edge('1', [{ ...AB, kind: 'cut' }]);
     tool('n1', 'nft', 'flush', 'ruleset');
@@ -174,7 +174,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     tool('n1', 'nft', '-f', '-');
   });
 
-  it('leave everything as it was, byte for byte', async () => {
+  it("restore the nodes' configuration exactly", async () => {
     await lab.edge('1', [
       { ...AB, kind: 'cut' },
       { ...AB, direction: 'b>a', kind: 'drop', match: {}, ratio: 0.5 },

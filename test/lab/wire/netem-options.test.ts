@@ -9,7 +9,7 @@ interface Figures {
   readonly neighbours: number;
 }
 
-describe('netem with our options', () => {
+describe('netem with the encoded options', () => {
   let said: ReadonlyMap<string, unknown>;
   before(async () => {
     said = await runInside('netem-figures.ts');
@@ -24,11 +24,11 @@ describe('netem with our options', () => {
   const near = (actual: number, expected: number, relative: number): void => {
     assert.ok(
       Math.abs(actual / expected - 1) < relative,
-      `${String(actual)} is not ${String(expected)}`,
+      `expected ${String(actual)} to be close to ${String(expected)}`,
     );
   };
 
-  it('is what tc reads back, and leaves nothing of the change before', () => {
+  it('matches the tc output and keeps nothing from the previous change', () => {
     const rate = (bytes: number): unknown => ({
       rate: bytes,
       packetoverhead: 0,
@@ -60,14 +60,14 @@ describe('netem with our options', () => {
     assert.deepEqual(options('neutral again'), { gap: 0 });
   });
 
-  it('delays every frame by what is asked, and loses none', () => {
+  it('delays every frame by the configured time without loss', () => {
     assert.equal(of('neutral').received, 200);
     assert.ok(of('neutral').meanNs < 20_000);
     near(of('delay 20ms').meanNs, 20e6, 0.001);
     assert.equal(of('delay 20ms').received, 500);
   });
 
-  it('damages and reorders the share that is asked', () => {
+  it('corrupts and reorders the configured fraction of frames', () => {
     // 96 of a frame's 114 bytes are looked at
     const { damaged, sent } = of('corrupt');
     assert.ok(
@@ -79,7 +79,7 @@ describe('netem with our options', () => {
     assert.equal(of('reorder').received, 2000);
   });
 
-  it('has no delay correlation, whatever it is told: that is why impair refuses it', () => {
+  it('ignores delay correlation, which is why impair rejects it', () => {
     assert.ok(Math.abs(of('correlation 90%').neighbours) < 5 / Math.sqrt(4000));
   });
 });

@@ -109,7 +109,7 @@ const ACK = 0x10;
 
 /** Where frames come into the room, and where they leave their node: the same frames, the same counters. */
 for (const where of ['the room', 'a node'] as const)
-  describe(`nft text in ${where}`, () => {
+  describe(`nft rules in ${where}`, () => {
     let room: RoomNamespace;
     let stations: RoomStations;
     let station: Station;
@@ -192,10 +192,10 @@ for (const where of ['the room', 'a node'] as const)
           assert.deepEqual([...met].sort(), [...inside].sort(), name);
           before = after;
         }
-        assert.equal(room.counters().get('n2'), FRAMES.length, 'all of them pass');
+        assert.equal(room.counters().get('n2'), FRAMES.length, 'all frames pass');
       });
 
-    it('impairs the same frames, and drops them one way only', () => {
+    it('matches the same frames for impairments and drops, in one direction only', () => {
       const size = 4;
       for (let from = 0; from < PROTOCOL_CLASSES.length; from += size) {
         const classes = PROTOCOL_CLASSES.slice(from, from + size);
@@ -246,7 +246,7 @@ for (const where of ['the room', 'a node'] as const)
       });
     }
 
-    it('cuts one direction, counts it for each fault that does, and opens it again', () => {
+    it('cuts one direction, counts frames for each fault, and restores it', () => {
       const wants: WireWant[] = ['one', 'two'].map((fault) => ({ ...at, kind: 'cut', fault }));
       const frames = Array.from({ length: 10 }, () => ipv4(17, udp(1, 1)));
       change([], wants);
@@ -260,10 +260,14 @@ for (const where of ['the room', 'a node'] as const)
       assert.equal(room.counters().get('n2'), 10);
       change([], wants.slice(0, 1));
       room.send('n1', frames);
-      assert.deepEqual(seenAndHit(wants, 'one', 'cut'), [20, 20], 'a counter goes on where it was');
+      assert.deepEqual(
+        seenAndHit(wants, 'one', 'cut'),
+        [20, 20],
+        'the counter continues from its previous value',
+      );
     });
 
-    it('loses and copies with the probability that is asked, each fault for itself', () => {
+    it('drops and duplicates with the configured probability, independently per fault', () => {
       const wants: WireWant[] = [
         { ...at, kind: 'drop', fault: 'a', match: {}, ratio: 0.3 },
         { ...at, kind: 'drop', fault: 'b', match: {}, ratio: 0.2 },
@@ -298,7 +302,7 @@ for (const where of ['the room', 'a node'] as const)
       within(copies, seenC, 1 - 0.9 * 0.8);
     });
 
-    it('makes the rules of a state once, ahead of it, and jumps to them', () => {
+    it("creates a state's chain once, in advance, and then jumps to it", () => {
       const wants: WireWant[] = [{ ...at, kind: 'cut', fault: 'hole' }];
       const chains = (): string[] =>
         [
@@ -309,7 +313,7 @@ for (const where of ['the room', 'a node'] as const)
       rules.warmUp(states(wants).values());
       const frames = [ipv4(17, udp(1, 1))];
       room.send('n1', frames);
-      assert.equal(room.counters().get('n2'), 1, 'nothing leads there yet');
+      assert.equal(room.counters().get('n2'), 1, 'the chain is not active yet');
       for (let k = 0; k < 3; k++) {
         change([], wants);
         assert.deepEqual(rules.readBack(at), ['counter name "c_w1a_hole"', drop]);
@@ -321,7 +325,7 @@ for (const where of ['the room', 'a node'] as const)
       assert.deepEqual(seenAndHit(wants, 'hole', 'cut'), [3, 3]);
     });
 
-    it('keeps no more than 256 sets of rules for a hook', () => {
+    it('keeps at most 256 chains per hook', () => {
       const vrrpLoss = (k: number): WireWant[] => [
         { ...at, kind: 'drop', fault: 'f', match: {}, ratio: k / 1000 },
       ];
@@ -333,7 +337,7 @@ for (const where of ['the room', 'a node'] as const)
       assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 1000 /);
     });
 
-    it('changes nothing when the kernel refuses one of several', () => {
+    it('changes nothing when the kernel rejects one of several switches', () => {
       const wants: WireWant[] = [{ ...at, kind: 'cut', fault: 'hole' }];
       change([], wants);
       assert.throws(() => {

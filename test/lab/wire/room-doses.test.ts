@@ -20,7 +20,7 @@ function deviation(values: readonly number[]): number {
   return Math.sqrt(mean(values.map((value) => (value - middle) ** 2)));
 }
 
-describe('doses of delay, jitter and rate, in the embedded kernel', function () {
+describe('verification of delay, jitter and rate in the embedded kernel', function () {
   this.timeout(600_000);
   let said: ReadonlyMap<string, unknown>;
   before(async () => {
@@ -44,7 +44,7 @@ describe('doses of delay, jitter and rate, in the embedded kernel', function () 
     assert.ok(off <= 0.75 * (high - low), `${String(value)}: ${String(low)}..${String(high)}`);
   }
 
-  it('find the delay that was asked, and that the receiver saw', () => {
+  it('measures the configured delay and agrees with the receiver', () => {
     const { measured, asked, hit } = dose('delay', 'delay');
     assert.equal(asked, 20e6);
     assert.ok(hit > 200, String(hit));
@@ -53,7 +53,7 @@ describe('doses of delay, jitter and rate, in the embedded kernel', function () 
     assert.ok(Math.abs((measured ?? 0) - mean(of('delay').delays)) < 60e3);
   });
 
-  it('find the jitter that was asked, and that the receiver saw', () => {
+  it('measures the configured jitter and agrees with the receiver', () => {
     const [delay, jitter] = [dose('jitter', 'delay'), dose('jitter', 'jitter')];
     assert.ok(delay.hit > 500, String(delay.hit));
     assertHolds(delay, 20e6);
@@ -63,14 +63,14 @@ describe('doses of delay, jitter and rate, in the embedded kernel', function () 
     assert.ok(Math.abs((jitter.measured ?? 0) - seen) < 0.1 * seen, String(seen));
   });
 
-  it('are not misled by frames that hold each other up', () => {
+  it('corrects for frames that block each other', () => {
     // the receiver's mean is higher by 5^3 / 600 ms: a frame is no earlier than the one 5 ms before it
     assert.ok(Math.abs(mean(of('in a crowd').delays) - 20.21e6) < 0.1e6);
     assertHolds(dose('in a crowd', 'delay'), 20e6);
     assertHolds(dose('in a crowd', 'jitter'), 5e6);
   });
 
-  it('are not misled by a throng either, where no frame is by itself', () => {
+  it('measures the delay even when every frame can be blocked', () => {
     assert.ok(mean(of('in a throng').delays) > 22e6);
     const delay = dose('in a throng', 'delay');
     assert.ok(delay.hit > 100, String(delay.hit));
@@ -79,7 +79,7 @@ describe('doses of delay, jitter and rate, in the embedded kernel', function () 
     assert.deepEqual([jitter.hit, jitter.measured], [0, null]);
   });
 
-  it('tell faults of all frames and of a class apart', () => {
+  it("separates a fault on all frames from a fault on a traffic class", () => {
     for (const [fault, ns] of [['f', 20e6], ['g', 10e6]] as const) {
       const { asked, measured, hit } = dose('two faults', 'delay', fault);
       assert.equal(asked, ns);
@@ -87,17 +87,17 @@ describe('doses of delay, jitter and rate, in the embedded kernel', function () 
     }
   }); // prettier-ignore
 
-  it('say when no frame was of the class', () => {
+  it('reports no value when no frame matches the class', () => {
     const { seen, measured } = dose('nobody of the class', 'delay');
     assert.deepEqual([seen, measured], [0, null]);
   });
 
-  it('are read from a packet a second too', () => {
+  it("works with one packet per second", () => {
     const { hit, measured } = dose('seldom', 'delay');
     assert.ok(hit >= 5 && Math.abs((measured ?? 0) - 400e6) < 40e3, `${String(hit)} ${String(measured)}`);
   }); // prettier-ignore
 
-  it('notice what somebody else has made of the wire', () => {
+  it('detects external changes to the wire', () => {
     assert.ok(Math.abs((dose('tampered delay', 'delay').measured ?? 0) - 23e6) < 40e3);
     const jitter = dose('tampered jitter', 'jitter');
     assert.equal(jitter.asked, 5e6);
@@ -107,7 +107,7 @@ describe('doses of delay, jitter and rate, in the embedded kernel', function () 
     assert.ok(Math.abs((dose('tampered rate', 'rate').measured ?? 0) - 6e6) < 0.02 * 6e6);
   });
 
-  it('find the rate of a link that is full, and of a class', () => {
+  it('measures the rate of a saturated link and of a traffic class', () => {
     for (const name of ['rate', 'rate of a class']) {
       const { asked, measured, hit } = dose(name, 'rate');
       assert.ok(Math.abs((asked ?? 0) - 4e6) < 1);
@@ -116,13 +116,13 @@ describe('doses of delay, jitter and rate, in the embedded kernel', function () 
     }
   });
 
-  it('say that a rate was never reached', () => {
+  it('reports no value when the rate limit is never reached', () => {
     const { seen, hit, measured } = dose('rate with room', 'rate');
     assert.ok(seen > 100, String(seen));
     assert.deepEqual([hit, measured], [0, null]);
   });
 
-  it('come without a single frame of our own', () => {
+  it('sends no extra frames', () => {
     for (const name of ['delay', 'jitter', 'in a crowd', 'two faults', 'seldom']) {
       assert.equal(of(name).arrived, of(name).sent, name);
     }

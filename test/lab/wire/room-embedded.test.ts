@@ -22,7 +22,7 @@ interface Figures {
   readonly delaysNs: readonly number[];
 }
 
-describe('the wire room with netem, in the embedded kernel', function () {
+describe('the link namespace with netem in the embedded kernel', function () {
   // lab time costs little, but the machine may be busy
   this.timeout(600_000);
   let said: ReadonlyMap<string, unknown>;
@@ -32,17 +32,17 @@ describe('the wire room with netem, in the embedded kernel', function () {
 
   const of = (name: string): Figures => said.get(name) as Figures;
 
-  it('finds netem and bands', () => {
+  it('detects netem and prio', () => {
     assert.deepEqual(said.get('abilities'), { netem: true, bands: true });
   });
 
-  it('lets everything pass at once when nothing is wanted', () => {
+  it('passes all frames without delay when no fault is active', () => {
     const { lost, doubled, reordered, maxNs } = of('neutral');
     assert.deepEqual([lost, doubled, reordered], [0, 0, 0]);
     assert.ok(maxNs < 1e6, String(maxNs));
   });
 
-  it('delays every frame by what was asked', () => {
+  it('delays every frame by the configured time', () => {
     const { lost, reordered, minNs, medianNs, readBack } = of('delay');
     assert.deepEqual([lost, reordered], [0, 0]);
     assert.ok(minNs >= 20e6 && medianNs < 20.1e6, `${String(minNs)} ${String(medianNs)}`);
@@ -55,7 +55,7 @@ describe('the wire room with netem, in the embedded kernel', function () {
     assert.equal(dose?.hit, lost);
   });
 
-  it('counts what a loss model drops', () => {
+  it('counts the frames that a loss model drops', () => {
     for (const name of ['gemodel', 'four-state']) {
       const { lost, doses } = of(name);
       const dose = doses.findLast(({ quantity }) => quantity === 'impair');
@@ -69,14 +69,14 @@ describe('the wire room with netem, in the embedded kernel', function () {
     'four-state': fourState({ p13: 0.04, p31: 0.2, p32: 0.1, p23: 0.3, p14: 0.02 }),
   };
   for (const [name, chain] of Object.entries(chains)) {
-    it(`loses as theory says: ${name}, of 10,000 packets their share and the lengths of all runs`, () => {
+    it(`matches the theoretical loss ratio and run lengths over 10,000 packets: ${name}`, () => {
       assert.ok(of(name).fates.length >= 10_000);
       assertLosses(of(name).fates, chain);
     });
   }
 
   for (const [name, quantile] of Object.entries(JITTERS)) {
-    it(`delays as theory says: ${name}, of 10,000 packets mean and quantiles within 1 %`, () => {
+    it(`matches the theoretical mean and quantiles of the delay within 1% over 10,000 packets: ${name}`, () => {
       const jitterNs = JITTERS_NS[name as keyof typeof JITTERS];
       const { delaysNs, lost, reordered } = of(name);
       assert.ok(delaysNs.length >= 10_000);
@@ -88,28 +88,28 @@ describe('the wire room with netem, in the embedded kernel', function () {
     });
   }
 
-  it('delays only the class that is meant', () => {
+  it('delays only the selected traffic class', () => {
     assert.ok(of('class').minNs >= 20e6);
     assert.ok(of('other class').maxNs < 1e6);
   });
 
   const hitless = ['a delay', 'a jitter', 'the delay of a class', 'a rate', 'a loss of none'];
   for (const name of hitless) {
-    it(`loses and reorders nothing of 12,000 packets: ${name}, 200 times injected, changed, removed`, () => {
+    it(`loses and reorders none of 12,000 packets while ${name} is injected, changed and removed 200 times`, () => {
       const { sent, lost, doubled, reordered, edges } = of(`${name} in and out`);
       assert.ok(sent > 12_000);
       assert.deepEqual([lost, doubled, reordered, edges], [0, 0, 0, 600]);
     });
   }
 
-  it('loses and reorders nothing: the delay of a class, each to its end', () => {
+  it('loses and reorders nothing when a class delay drains completely between cycles', () => {
     const { sent, lost, doubled, reordered } = of('class, each to its end');
     assert.ok(sent > 10_000);
     assert.deepEqual([lost, doubled, reordered], [0, 0, 0]);
   });
 
   for (const name of ['cuts', 'fast cuts']) {
-    it(`loses exactly what was sent while cut: ${name}`, () => {
+    it(`loses exactly the packets sent during a cut: ${name}`, () => {
       const { lost, wrong, within } = of(name);
       assert.ok(lost > 300, String(lost));
       assert.deepEqual([wrong, within], [0, 0]);

@@ -14,7 +14,7 @@ import type { RoomReport } from '../../../src/wire/room.ts';
 
 const bare = (): NamespaceFds => makeNamespaces({ files: false, pid: false }, () => undefined);
 
-describe('the news of the room', function () {
+describe('NetworkMonitor', function () {
   this.timeout(600_000);
   let room: NamespaceFds;
   let node: NamespaceFds | undefined;
@@ -79,7 +79,7 @@ describe('the news of the room', function () {
     });
   }
 
-  it('tell after a loss which addresses went and which came unheard', () => {
+  it('reports the addresses that were added or removed during an overflow', () => {
     flood();
     ip('addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
     ip('addr', 'add', '10.0.2.1/24', 'dev', 'eth1');
@@ -92,7 +92,7 @@ describe('the news of the room', function () {
     );
   });
 
-  it('tell after a loss of an interface that went unheard, and its addresses by its name', () => {
+  it('reports an interface that was deleted during an overflow, and its addresses under its name', () => {
     flood();
     ip('link', 'del', 'eth1');
     news.take();
@@ -101,7 +101,7 @@ describe('the news of the room', function () {
     assert.deepEqual(told('10.0.'), ['-eth1 10.0.0.1/24', '-eth1 10.0.1.1/24']);
   });
 
-  it('go on after a loss though a node has gone', async () => {
+  it('recovers from an overflow even if a node has disappeared', async () => {
     const other = bare();
     news.watch('n2', other.net, () => undefined);
     news.take();

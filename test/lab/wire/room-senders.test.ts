@@ -19,7 +19,7 @@ const send = (more: Partial<WireWant & { kind: 'send' }> = {}): WireWant => ({
   ...more,
 });
 
-describe('frames that the room sends', function () {
+describe('frame injection', function () {
   this.timeout(600_000);
   let lab: RoomLab;
   before(function () {
@@ -53,7 +53,7 @@ describe('frames that the room sends', function () {
     return [dose.seen, dose.hit];
   }
 
-  it('are as many as were asked, to the last one, and only where they were asked', async () => {
+  it('sends exactly the configured number of frames, only in the configured direction', async () => {
     const before = received('n2', 'eth1');
     assert.deepEqual(await storm([send()], 200e6), [400, 400]);
     const after = received('n2', 'eth1');
@@ -61,7 +61,7 @@ describe('frames that the room sends', function () {
     assert.deepEqual([received('n1', 'eth1').packets, received('n2', 'eth2').packets], [0, 0]);
   });
 
-  it('are said in the read-back, and counted on as long as the step goes on', async () => {
+  it('appears in the read-back and accumulates counts across activations', async () => {
     const edge = await lab.edge('on', [send({ perSecond: 0.5 })]);
     assert.deepEqual(edge.inForce, [
       { link: 'l1', direction: 'a>b', readBack: 'no faults; sends 0.5/s of 100 bytes' },
@@ -72,7 +72,7 @@ describe('frames that the room sends', function () {
     assert.deepEqual(await storm([send()], 50e6), [301, 301]);
   });
 
-  it('that the link has no room for are offered and not taken', async () => {
+  it('counts frames that overflow the queue as offered but not accepted', async () => {
     // 100 bytes and the bucket's burst: a wire of 100 Mbit/s takes 50,000 of them, one of 1 Mbit/s 1250 a second
     const rate = { ...AB, kind: 'impair', match: {}, impairment: { rateBitPerSec: 1e6, limitPackets: 10 } } as const; // prettier-ignore
     const before = received('n2', 'eth1').packets;
@@ -82,7 +82,7 @@ describe('frames that the room sends', function () {
     await lab.until('arrived', () => (received('n2', 'eth1').packets - before === taken ? true : undefined)); // prettier-ignore
   });
 
-  it('are delivered at a joined port too, under the rate of that wire', async () => {
+  it('also delivers frames at a joined port', async () => {
     const from = received('n2', 'eth2').packets;
     const join: WireWant = { ...AB, fault: 'cable', kind: 'join', to: { link: 'l2', direction: 'a>b' } }; // prettier-ignore
     await lab.edge('on', [join]);
@@ -92,10 +92,14 @@ describe('frames that the room sends', function () {
     const dose = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), reports);
     assert.deepEqual([dose.quantity, dose.seen, dose.hit], ['joined', 3, 3]);
     assert.equal(received('n2', 'eth2').packets - from, 3);
-    assert.equal(received('n2', 'eth1').packets, 3, 'and where they were going');
+    assert.equal(
+      received('n2', 'eth1').packets,
+      3,
+      'the frames still reach their original destination',
+    );
   });
 
-  it('multiply in a loop, are counted on each segment, and stopped when it is too much', async () => {
+  it('counts a storm in a loop per segment and stops it at the amplification limit', async () => {
     // n1 and n2 as switches on two wires, without spanning tree
     for (const node of ['n1', 'n2']) {
       lab.ip(node, 'link', 'add', 'br0', 'type', 'bridge');

@@ -6,7 +6,7 @@ import { RoomLab } from './room-lab.ts';
 
 const CUT: WireWant = { link: 'l1', direction: 'a>b', fault: 'f', kind: 'cut' };
 
-describe('the wire room with a train of probe packets', function () {
+describe('the link namespace with io_uring send chains', function () {
   this.timeout(600_000);
   let lab: RoomLab;
 
@@ -30,7 +30,7 @@ describe('the wire room with a train of probe packets', function () {
     await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
   }
 
-  it('reports no packet as received before it is reported as sent', async () => {
+  it('never reports a reception before the corresponding send', async () => {
     await start();
     await lab.until('300', (r) =>
       r.type === 'stream' && r.firstSequence >= 300 ? true : undefined,
@@ -43,11 +43,11 @@ describe('the wire room with a train of probe packets', function () {
       assert.ok(report.receivedSequence.every((sequence) => sequence < sent));
     }
     const { received } = lab.stream('b');
-    assert.deepEqual([received.size, sent > 300], [sent, true], 'and all of them arrived');
+    assert.deepEqual([received.size, sent > 300], [sent, true], 'all packets arrived');
     await lab.close();
   });
 
-  it('counts what it cut exactly', async () => {
+  it('counts exactly the packets that a cut drops', async () => {
     await start();
     await lab.edge('cut', [CUT]);
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -64,7 +64,7 @@ describe('the wire room with a train of probe packets', function () {
 
   // The kernel takes its time to give a ring up, and writes to it meanwhile. When the rings were memory of V8's, what the
   // next worker's start had put there broke: most runs of this ended by SIGSEGV.
-  it('may be closed in the middle of one, and another one started, again and again', async () => {
+  it('can be closed during a chain and restarted repeatedly', async () => {
     for (let k = 0; k < 25; k++) {
       await start();
       await lab.close();

@@ -9,7 +9,7 @@ const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 const CUT: WireWant = { ...AB, kind: 'cut' };
 const CARRIER: WireWant = { ...AB, kind: 'carrier' };
 
-describe('the wire room', function () {
+describe('the link namespace', function () {
   this.timeout(600_000);
   let lab: RoomLab;
 
@@ -58,7 +58,7 @@ describe('the wire room', function () {
     await lab.endOfStream(id);
   }
 
-  it('forwards both ways, and both ends have their MAC, MTU and a lab-unique index', () => {
+  it('forwards in both directions, and sets the MAC, MTU and a unique index', () => {
     address();
     const ping = lab.in('n1', () => ping1('10.0.0.2'));
     assert.match(ping, /3 received/);
@@ -77,10 +77,10 @@ describe('the wire room', function () {
       const [each] = JSON.parse(lab.ip(node, '-j', 'link', 'show', 'eth1')) as typeof shown;
       return [each?.ifindex, each?.link_index];
     });
-    assert.equal(new Set(indexes).size, 4, 'four ends, four indexes');
+    assert.equal(new Set(indexes).size, 4, 'all four ends have different indexes');
   });
 
-  it('mirrors the carrier in every order of up and down', async () => {
+  it('mirrors the carrier for every order of up and down', async () => {
     const steps = ['n1 down', 'n2 down', 'n1 up', 'n2 up'];
     const orders = permutations(steps).filter(
       (order) =>
@@ -100,7 +100,7 @@ describe('the wire room', function () {
     }
   });
 
-  it("takes one end's carrier and leaves the other its own", async () => {
+  it('removes the carrier of one end without affecting the other', async () => {
     const edge = await lab.edge('gone', [CARRIER]);
     await lab.carrier('n1', false);
     assert.equal(lab.link('n2')?.carrier, true);
@@ -109,7 +109,7 @@ describe('the wire room', function () {
     await lab.carrier('n1', true);
   });
 
-  it('takes the carrier of both ends at one edge, as a cut cable does', async () => {
+  it('removes the carrier of both ends at one boundary, like a cut cable', async () => {
     await lab.edge('both gone', [CARRIER, { ...CARRIER, direction: 'b>a' }]);
     await lab.carrier('n1', false);
     await lab.carrier('n2', false);
@@ -118,14 +118,14 @@ describe('the wire room', function () {
     await lab.carrier('n2', true);
   });
 
-  it('takes the wires of a dead node down, and raises them with it', async () => {
+  it("takes a dead node's wires down and brings them up when it returns", async () => {
     lab.room.setNodeAlive('n2', false);
     await lab.carrier('n1', false);
     lab.room.setNodeAlive('n2', true);
     await lab.carrier('n1', true);
   });
 
-  it('cuts one way only, exactly, and counts what it cut', async () => {
+  it('cuts one direction and counts exactly the dropped packets', async () => {
     address();
     startStream('b', 1e6);
     await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
@@ -144,7 +144,7 @@ describe('the wire room', function () {
     assert.deepEqual([dose.quantity, dose.seen, dose.hit], ['cut', lost, lost]);
   });
 
-  it('drops a share of the frames and counts each', async () => {
+  it('drops a fraction of the frames and counts each one', async () => {
     address();
     await lab.edge('on', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 }]);
     startStream('b', 1e6);
@@ -159,7 +159,7 @@ describe('the wire room', function () {
     assert.ok(Math.abs(dose.hit / dose.seen - 0.3) < 5 * Math.sqrt(0.21 / dose.seen));
   });
 
-  it('keeps 200 edges apart: no packet on the wrong side of one', async () => {
+  it('applies 200 boundaries without a packet on the wrong side of any', async () => {
     address();
     startStream('b', 1e6);
     await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
@@ -183,7 +183,7 @@ describe('the wire room', function () {
     assert.deepEqual(wrong, []);
   });
 
-  it('makes a wire again whose end was deleted in the node', async () => {
+  it('recreates a wire whose end was deleted in the node', async () => {
     lab.ip('n1', 'link', 'del', 'eth1');
     await lab.until('gone', (r) =>
       r.type === 'link' && r.node === 'n1' && r.gone ? true : undefined,
@@ -205,7 +205,7 @@ describe('the wire room', function () {
     );
   });
 
-  it('makes the wires of a node again that was raised anew', async () => {
+  it('recreates the wires of a restarted node', async () => {
     lab.room.setNodeAlive('n2', false);
     lab.dropNode('n2');
     await lab.carrier('n1', false);
@@ -221,7 +221,7 @@ describe('the wire room', function () {
     );
   });
 
-  it('sees control frames at both ends of the wire, and no others', async () => {
+  it('captures only control frames, at both ends of the wire', async () => {
     address();
     lab.in('n1', () => ping1('10.0.0.2'));
     await lab.until('the reply, leaving', (r) =>
@@ -243,7 +243,7 @@ describe('the wire room', function () {
     assert.ok(times.every((tNs) => tNs > 0 && tNs <= lab.room.now()));
   });
 
-  it('reports addresses, bridges and the states of their ports', async () => {
+  it('reports addresses, bridges and port states', async () => {
     lab.ip('n1', 'link', 'add', 'br0', 'type', 'bridge', 'stp_state', '1');
     lab.ip('n1', 'link', 'set', 'eth1', 'master', 'br0');
     lab.ip('n1', 'link', 'set', 'br0', 'up');
@@ -265,7 +265,7 @@ describe('the wire room', function () {
     await lab.until('removed', (r) => (r.type === 'address' && !r.present ? r : undefined));
   });
 
-  it("survives what it can't do, and says so", async () => {
+  it('reports a failed command and keeps working', async () => {
     await assert.rejects(
       lab.room.addWires([{ ...lab.spec('l2', 'n1:eth1', 'n2:eth2') }]),
       /EEXIST/,
@@ -284,7 +284,7 @@ function ping1(to: string): string {
 
 async function gone(there: () => boolean): Promise<void> {
   for (let tries = 0; there(); tries++) {
-    assert.ok(tries < 500, 'it is still there');
+    assert.ok(tries < 500, 'it still exists');
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
 }

@@ -38,7 +38,7 @@ function assertDistribution(
     if (left < 2 * FEWEST_EXPECTED) break;
   }
   bins.push({ from: bin.from, to: Infinity, expected: left });
-  assert.ok(bins.length > 2 && left > 0, `${what}: ${seen.length} of them are too few`);
+  assert.ok(bins.length > 2 && left > 0, `${what}: ${seen.length} samples are too few`);
   const chiSquare = bins.reduce((sum, { from, to, expected }) => {
     const count = seen.filter((value) => value >= from && value <= to).length;
     return sum + (count - expected) ** 2 / expected;
@@ -46,7 +46,7 @@ function assertDistribution(
   const most = chiSquareAt(bins.length - 1);
   assert.ok(
     chiSquare < most,
-    `${what}: chi-square ${chiSquare} of ${bins.length} bins, at most ${most}`,
+    `${what}: chi-square is ${chiSquare} for ${bins.length} bins, limit ${most}`,
   );
 }
 

@@ -4,7 +4,7 @@ import type { WireEndSpec, WireSpec } from '../../../src/wire/room.ts';
 import { RoomLab } from './room-lab.ts';
 
 /** Pairs that somebody else made, as containerlab does: the room takes their far ends. Needs root. */
-describe('the wire room, with pairs made by somebody else', function () {
+describe('the link namespace with externally created veth pairs', function () {
   this.timeout(600_000);
   let lab: RoomLab;
 
@@ -40,7 +40,7 @@ describe('the wire room, with pairs made by somebody else', function () {
     return { ...spec, a: end(spec.a), b: end(spec.b) };
   }
 
-  it('leaves nothing of them where they were, and forwards on each wire', () => {
+  it('moves the outer ends out of the host and forwards on each wire', () => {
     assert.equal(lab.ip('host', '-o', 'link', 'show', 'type', 'veth'), '');
     for (const n of [1, 2]) {
       lab.ip('n1', 'addr', 'add', `10.0.${String(n)}.1/24`, 'dev', `eth${String(n)}`);
@@ -55,14 +55,14 @@ describe('the wire room, with pairs made by somebody else', function () {
     }
   });
 
-  it('counts in packets of the wire, not of TCP', () => {
+  it('limits GSO to one segment, so that faults count real frames', () => {
     const [link] = JSON.parse(lab.ip('n1', '-d', '-j', 'link', 'show', 'eth1')) as {
       gso_max_segs: number;
     }[];
     assert.equal(link?.gso_max_segs, 1);
   });
 
-  it('mirrors the carrier of each wire by itself', async () => {
+  it('mirrors the carrier of each wire separately', async () => {
     lab.ip('n2', 'link', 'set', 'eth1', 'down');
     await lab.carrier('n1', false);
     assert.equal(lab.link('n1', 'eth2')?.carrier, true);

@@ -42,7 +42,7 @@ describe('finding the parts that made a run', () => {
     await assert.rejects(find(), { code: 'cannot-run-here', message: /"base" or "engine"/ });
   });
 
-  it('names a layer that has changed or is gone', async () => {
+  it('names a layer that has changed or is missing', async () => {
     const { frr, find } = setUp();
     writeFileSync(join(layerPath(frr), 'file'), 'edited');
     await assert.rejects(find(), { message: /image frr@bookworm has changed since the run/ });
@@ -57,7 +57,7 @@ describe('finding the parts that made a run', () => {
       else process.env['XDG_CACHE_HOME'] = original;
     });
 
-    it('is found with an older recipe, but not when it has changed or is gone', () => {
+    it('is found with an older recipe, but not when it has changed or is missing', () => {
       process.env['XDG_CACHE_HOME'] = path();
       const directory = join(path(), 'chaos/kernel/old');
       const binary = createHash('sha256').update('vmlinux').digest('hex').slice(0, 16);

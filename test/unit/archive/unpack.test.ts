@@ -96,7 +96,7 @@ describe('the archive of an exported run', () => {
     await assert.rejects(unpack(gzipSync(tar)), { code: 'invalid', message: /match SHA256SUMS/ });
   });
 
-  it('is rejected if it has data without end after its members', async () => {
+  it('is rejected if it has excessive data after its members', async () => {
     const tar = Buffer.concat([gunzipSync(await small()), Buffer.alloc(4 * 2 ** 20)]);
     await assert.rejects(unpack(gzipSync(tar)), {
       code: 'invalid',

@@ -26,15 +26,15 @@ function comments(events, frames, mtu = 1500) {
     .map((_, index) => fates.commentOf(index));
 }
 
-describe('what became of frames', () => {
-  it('no fault has touched has no comment', () => {
+describe('FrameOutcomes', () => {
+  it('adds no comment to frames that no fault affected', () => {
     const events = [...span('bad', 100, 200), dose('bad', 'loss')];
     assert.deepEqual(comments(events, ['in 10 x', 'out 10 x', 'in 150 y', 'out 150 y']), [
       ...Array(4),
     ]);
   });
 
-  it('is said where a frame entered if it did not leave, with the step that was in force', () => {
+  it('annotates a lost frame where it entered, with the active step', () => {
     const events = [
       ...span('bad', 100, 200),
       dose('bad', 'loss'),
@@ -53,7 +53,7 @@ describe('what became of frames', () => {
     );
   });
 
-  it('is told of frames that are all alike by how long others take', () => {
+  it('matches identical frames by the typical delay of other frames', () => {
     const events = [...span('bad', 0, 9e4), dose('bad', 'impair'), dose('bad', 'delay')];
     const others = Array.from({ length: 40 }, (_, i) => [
       `in ${i} n${i}`,
@@ -79,7 +79,7 @@ describe('what became of frames', () => {
     ]);
   });
 
-  it('includes those that a fault has made', () => {
+  it('annotates injected and duplicated frames', () => {
     const events = [
       ...span('storm', 0, 100),
       dose('storm', 'sent'),
@@ -94,7 +94,7 @@ describe('what became of frames', () => {
     ]);
   });
 
-  it('is corruption where one bit is another, beside the checksum', () => {
+  it('detects corruption as one flipped bit plus a changed checksum', () => {
     const read = { type: 'in-force', step: 'bad', readBack: 'netem corrupt 5%', ...at };
     const events = [...span('bad', 0, 100), read, dose('bad', 'impair')];
     const frames = ['in 1 ..bb00', 'in 2 ..bb11', 'out 2 XYbc11', 'in 3 ..dd', 'out 3 XYgg'];
@@ -107,7 +107,7 @@ describe('what became of frames', () => {
     ]);
   });
 
-  it('is a duplicate, although one like it was dropped before', () => {
+  it('detects a duplicate even if an identical frame was dropped earlier', () => {
     const events = [...span('bad', 0, 9e3), dose('bad', 'loss'), dose('bad', 'duplicate')];
     assert.deepEqual(comments(events, ['in 1 x', 'in 1000 x', 'out 1000 x', 'out 1000 x']), [
       'dropped by bad',
@@ -117,7 +117,7 @@ describe('what became of frames', () => {
     ]);
   });
 
-  it('is no loss however long they take, and no figure where all are alike', () => {
+  it('does not treat a long delay as loss, and omits the delay if all frames are identical', () => {
     const events = [...span('far', 0, 9e4), dose('far', 'delay'), dose('far', 'impair')];
     const frames = ['in 0 x', 'in 12000 x', 'out 15000 x'];
     assert.equal(comments(events, frames)[2], 'delayed by far');
@@ -127,7 +127,7 @@ describe('what became of frames', () => {
     ]);
   });
 
-  it('is loss up to shortly before the end, where frames were seen to be quick', () => {
+  it('detects loss until shortly before the end if delays are short', () => {
     const events = [...span('bad', 0, 9e4), dose('bad', 'delay'), dose('bad', 'loss')];
     assert.deepEqual(
       comments(events, ['in 58000 x', 'out 58020 x', 'in 59000 y', 'in 59990 z']).slice(2),
@@ -135,7 +135,7 @@ describe('what became of frames', () => {
     );
   });
 
-  it('is not known of those that may have left while the capture had no room', () => {
+  it('adds no comment to frames that may have left during a capture gap', () => {
     const events = [...span('cut', 0, 9e3), dose('cut', 'cut')];
     assert.deepEqual(comments(events, ['in 1 x', 'in 1000 y', 'lost 2000', 'in 3000 z']), [
       'dropped by cut',
@@ -144,7 +144,7 @@ describe('what became of frames', () => {
     ]);
   });
 
-  it('is said of each of a storm, whose frames are all alike', () => {
+  it('annotates every lost frame in a storm of identical frames', () => {
     const events = [...span('bad', 0, 9e4), dose('bad', 'loss')];
     const frames = Array.from({ length: 700_000 }, (_, i) =>
       i % 2 === 0 ? [`in ${i / 50} x`] : [`in ${i / 50} x`, `out ${i / 50} x`],
@@ -155,7 +155,7 @@ describe('what became of frames', () => {
     );
   });
 
-  it('is not known of what is cut up on its way', () => {
+  it('adds no comment to oversized packets that are segmented', () => {
     assert.deepEqual(comments([], [`in 5 ${'x'.repeat(3000)}`]), [undefined]);
   });
 });

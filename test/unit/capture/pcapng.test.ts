@@ -12,7 +12,7 @@ function blocksOf(bytes) {
   for (let at = 0; at < bytes.length;) {
     const length = bytes.readUInt32LE(at + 4);
     assert.equal(length % 4, 0);
-    assert.equal(bytes.readUInt32LE(at + length - 4), length, 'the length is at both ends');
+    assert.equal(bytes.readUInt32LE(at + length - 4), length, 'the length appears at both ends');
     blocks.push({ type: bytes.readUInt32LE(at), body: bytes.subarray(at + 8, at + length - 4) });
     at += length;
   }
@@ -24,7 +24,7 @@ function optionsOf(bytes) {
   for (let at = 0; ;) {
     const [code, length] = [bytes.readUInt16LE(at), bytes.readUInt16LE(at + 2)];
     if (code === 0) {
-      assert.equal(at + 4, bytes.length, 'nothing is behind the last one');
+      assert.equal(at + 4, bytes.length, 'nothing follows the last option');
       return options;
     }
     options.push([code, bytes.subarray(at + 4, at + 4 + length)]);
@@ -33,7 +33,7 @@ function optionsOf(bytes) {
 }
 
 describe('pcapng', () => {
-  it('begins with a section and its interfaces', () => {
+  it('starts with a section and its interfaces', () => {
     const file = Buffer.concat([
       sectionBlock({ program: 'chaos', comment: 'a run' }),
       interfaceBlock({ name: 'fw-a:eth1', description: 'dci' }),
@@ -59,7 +59,7 @@ describe('pcapng', () => {
 
   for (const bytes of [60, 61, 62, 63]) {
     for (const comment of [undefined, 'dropped by bursts']) {
-      it(`has frames of ${bytes} bytes, ${comment ?? 'without a comment'}`, () => {
+      it(`encodes a frame of ${bytes} bytes, ${comment ?? 'without a comment'}`, () => {
         const content = Buffer.alloc(bytes, 7);
         const about = { interface: 3, tNs: 1.5e9, direction: 'sent', comment };
         const [{ type, body }] = blocksOf(frameBlock(about, content));

@@ -54,7 +54,7 @@ const read = (quantity: string, asked: number, measured: number, half: number): 
   interval: [measured - half, measured + half],
 }); // prettier-ignore
 
-describe('the outcome, one ordered function of the axes', () => {
+describe('the combined outcome of a run', () => {
   const late = (maxMs: number): HostEvent => ({ wall: 1500, type: 'late', count: 3, maxMs });
   const stall: HostEvent = { wall: 1500, type: 'stall', wallMs: 9000, culprit: 'mariadbd' };
   const failed = (message: string, key = 'exec'): RunEvent => ({
@@ -118,7 +118,7 @@ describe('the outcome, one ordered function of the axes', () => {
     });
   }
 
-  it('says why nobody heeded a fault: they threw its frames away, or there was nobody', () => {
+  it('explains whether a fault was ignored or had no receiver', () => {
     const rogue = { ...step, faults: [{ ...step.faults[0]!, kind: 'rogue-vrrp' }] };
     const reasonOf = (seen: number): string => {
       const heeded = dosed({ quantity: 'heeded', asked: 1, measured: 0, seen, hit: 0 });
@@ -128,7 +128,7 @@ describe('the outcome, one ordered function of the axes', () => {
     assert.match(reasonOf(0), /no VRRP router with this VRID was seen on the LAN/);
   });
 
-  it('keeps the axes apart', () => {
+  it('reports each axis separately', () => {
     const result = evaluate(bad, [...calmHost, left]);
     assert.equal(result.verdict.outcome, 'fail');
     assert.equal(result.host.outcome, 'valid');
@@ -153,7 +153,7 @@ describe('the outcome, one ordered function of the axes', () => {
     );
   });
 
-  it('is unclean when the fingerprint differs, and unknown when there is none after', () => {
+  it('fails cleanup when the fingerprint differs, and is unknown when the final one is missing', () => {
     const other = calmHost.map((event) =>
       event.type === 'fingerprint' && event.when === 'after' ? { ...event, digest: 'b' } : event,
     );
@@ -163,7 +163,7 @@ describe('the outcome, one ordered function of the axes', () => {
   });
 });
 
-describe('a step that lasts until something holds', () => {
+describe('a step with an end condition', () => {
   const until = (sinceS: number, holdS = 0): RunResult => {
     const ends = { type: 'condition', conditions: [], holdNs: holdS * S, leftoverNs: S } as const;
     const said = { type: 'triggered', step: 'cut', edge: 'end', text: 'x == 1' } as const;
@@ -175,7 +175,7 @@ describe('a step that lasts until something holds', () => {
     });
   };
 
-  it('proves nothing where that held when it began, and for no longer than it takes to see', () => {
+  it('is inconclusive when the condition was already true at the start and ended the step at once', () => {
     assert.equal(until(20).outcome, 'inconclusive');
     assert.match(
       until(20).reason,
@@ -186,8 +186,8 @@ describe('a step that lasts until something holds', () => {
   });
 });
 
-describe('a limit that no traffic came to', () => {
-  it('is named by a pass', () => {
+describe('a rate limit that the traffic never reached', () => {
+  it('is mentioned in the reason of a pass', () => {
     const rate = { quantity: 'rate', asked: 4e6, measured: null, hit: 0 } as const;
     const { outcome, reason } = evaluate(dosed(rate));
     assert.equal(outcome, 'pass');
@@ -195,20 +195,20 @@ describe('a limit that no traffic came to', () => {
   });
 });
 
-describe('a fault for frames of one class', () => {
+describe('a fault with a frame filter', () => {
   const [fault] = step.faults;
   const ofClass = { ...step, faults: [{ ...fault, params: { match: { protocol: 'vrrp' } } }] };
   const outcome = (dose: Partial<FaultDose>): RunResult =>
     evaluate({ ...dosed(dose), plan: { steps: [ofClass as PlannedStep] } });
 
-  it('has tested nothing where none of them came by', () => {
+  it('is inconclusive when no frame matched', () => {
     const { outcome: found, reason } = outcome({ measured: null, seen: 0, hit: 0 });
     assert.equal(found, 'inconclusive');
     assert.match(reason, /^1 check passed, but no packet matched the filter of step 'cut'/);
     assert.equal(outcome({}).outcome, 'pass');
   });
 
-  it('for large ones has shown its remedy where senders keep to smaller ones', () => {
+  it('passes with a size filter when senders switch to smaller frames', () => {
     const none = { measured: null, seen: 0, hit: 0 };
     const large = { ...step, faults: [{ ...fault, params: { match: { largerThanBytes: 1460 } } }] };
     const judged = (dose: Partial<FaultDose>): RunResult =>
@@ -220,14 +220,14 @@ describe('a fault for frames of one class', () => {
     assert.equal(judged({ ...none, near: 0 }).outcome, 'inconclusive');
   });
 
-  it('is said to have been idle where every frame would have done', () => {
+  it('passes and is reported as idle when the filter matches all frames', () => {
     const idle = evaluate(dosed({ measured: null, seen: 0, hit: 0 }));
     assert.equal(idle.outcome, 'pass');
     assert.match(idle.reason, /; no traffic hit the fault in 'cut'$/);
   });
 });
 
-describe('the dose', () => {
+describe('fault verification', () => {
   const cases: readonly [string, Partial<FaultDose>, RunResult['dose']['outcome'], string][] = [
     ['as asked', {}, 'delivered', 'as-asked'],
     ['within the spread of chance', { measured: 0.34, hit: 340 }, 'delivered', 'as-asked'],
@@ -266,14 +266,14 @@ describe('the dose', () => {
     assert.deepEqual(result.dose.problems, ["step 'cut' was not injected"]);
   });
 
-  it('was not asked for in a control run', () => {
+  it('does not apply to a control run', () => {
     const { run, events } = makeRun({ ...good, plan: { steps: [step] } });
     const result = evaluateRun({ ...run, noFaults: true }, events, calmHost);
     assert.equal(result.dose.outcome, 'not-asked');
     assert.equal(result.dose.faults[0]?.window, null);
   });
 
-  it('says of each of several faults what it does, and not what all of them do', () => {
+  it('describes each fault of a step separately', () => {
     const two = { ...step, faults: [...step.faults, ...step.faults], describeEach: ['a', 'b'] };
     const { faults } = evaluate({ ...good, plan: { steps: [two] } }).dose;
     assert.deepEqual(
@@ -305,39 +305,39 @@ describe('settled', () => {
   }); // prettier-ignore
   const settled = (spec: Spec) => evaluate(spec).checks.find(({ name }) => name === 'settled');
 
-  it('fails as a check of that name, with the condition and its values', () => {
+  it('fails and reports the condition with its values', () => {
     const result = settled(judged(false));
     assert.equal(result?.outcome, 'fail');
     assert.equal(result.observed, 'gw.masters == 1 is false (gw.masters = 2)');
     assert.match(result.notes.join(), /did not recover within 9 s/);
   });
 
-  it('passes when all of it holds', () => {
+  it('passes when all conditions are true', () => {
     assert.equal(settled(judged(true))?.outcome, 'pass');
   });
 
-  it('is inconclusive when it is not known', () => {
+  it('is inconclusive when a condition is unknown', () => {
     assert.equal(settled(judged(null))?.outcome, 'inconclusive');
   });
 
-  it('is not known while its signals may tell of the last fault', () => {
+  it("is inconclusive while its signals may still lag behind the last fault", () => {
     const after = (endS: number) => settled({ ...judged(true), steps: { cut: [20, endS] }, resolutionMs: 500 });
     assert.equal(after(99.8)?.outcome, 'inconclusive');
     assert.match(after(99.8)?.notes.join() ?? '', /200 ms after the last fault/);
     assert.equal(after(99)?.outcome, 'pass');
   }); // prettier-ignore
 
-  it('is inconclusive when the run did not get there', () => {
+  it('is inconclusive when the run ended early', () => {
     const spec = { ...good, reason: 'interrupted', plan: { settled: conditions } } as const;
     assert.equal(settled(spec)?.outcome, 'inconclusive');
   });
 
-  it('is no check when nothing must hold', () => {
+  it('is absent when there are no final conditions', () => {
     assert.equal(settled(good), undefined);
   });
 });
 
-describe('faults that act in nodes', () => {
+describe('node faults', () => {
   const node: PlannedStep = {
     ...step,
     faults: [
@@ -355,20 +355,20 @@ describe('faults that act in nodes', () => {
     return evaluate({ ...good, steps: { cut: [20, 60] }, plan, more: [event, ...more] });
   };
 
-  it('what the nodes showed is the dose', () => {
+  it('reports the state that was read back from the nodes', () => {
     const { outcome, dose } = acted({});
     assert.equal(outcome, 'pass');
     assert.deepEqual(dose.faults[0]?.acted, ['r1: zebra ended']);
     assert.equal(dose.faults[0].target, 'r1');
   });
 
-  it('what could not be done was not delivered', () => {
+  it('is inconclusive when the fault could not be applied', () => {
     const { outcome, reason } = acted({ readBack: '', problems: ['r1: zebra does not run'] });
     assert.equal(outcome, 'inconclusive');
     assert.match(reason, /cut: r1: zebra does not run/);
   });
 
-  it('what could not be undone may have been in force until the end', () => {
+  it('is inconclusive when the fault could not be undone', () => {
     const what = ['remove lies: nft: Permission denied'];
     const { outcome, reason, clean } = acted({}, { t: 99 * S, type: 'not-undone', what });
     assert.equal(outcome, 'inconclusive');
@@ -379,7 +379,7 @@ describe('faults that act in nodes', () => {
   const gone = 'r1: zebra was started again, and does not run any more';
   const ended: RunEvent = { t: 99 * S, type: 'not-back', what: [gone] };
 
-  it('what does not come up again is a failed check, whatever else was asked', () => {
+  it('fails when a program does not restart, even if the other checks pass', () => {
     const { outcome, reason, clean, checks } = acted({}, ended);
     assert.equal(outcome, 'fail');
     assert.match(reason, /^Failed: "stopped programs restart"\. r1: zebra was started again/);
@@ -390,7 +390,7 @@ describe('faults that act in nodes', () => {
     assert.equal(clean.outcome, 'clean');
   });
 
-  it('in a lab that lives on it is left behind', () => {
+  it('counts a failed restart as a leftover in an existing lab', () => {
     const { run, events } = makeRun({ ...good, checks: [check], more: [ended] });
     const result = evaluateRun({ ...run, driver: 'attach' }, events, calmHost);
     assert.equal(result.outcome, 'not-clean');

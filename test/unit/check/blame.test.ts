@@ -3,7 +3,7 @@ import { blamedSignals } from '../../../src/check/blame.ts';
 import { evaluateRun, checkContext } from '../../../src/check/evaluate-run.ts';
 import { always, calmHost, makeRun, never } from './make-run.ts';
 
-describe('who made a violation', () => {
+describe('findBlamedSignals', () => {
   const signals = {
     a: [[-1, true]],
     b: [
@@ -22,16 +22,16 @@ describe('who made a violation', () => {
     return blamedSignals(checks[0], run.plan, checkContext(run, events).histories);
   };
 
-  it('is the signal that did not hold, not the one beside it', () => {
+  it('blames only the signals whose conditions failed', () => {
     assert.deepEqual(blamed(always('a and b')), ['b']);
     assert.deepEqual(blamed(always('a and b and n == 1')), ['b', 'n']);
   });
 
-  it('is every signal of what should not have been', () => {
+  it('blames every signal of a violated never check', () => {
     assert.deepEqual(blamed(never('a and n == 2')), ['a', 'n']);
   });
 
-  it('is nobody in particular when there was none', () => {
+  it('returns all signals when there is no violation', () => {
     assert.deepEqual(blamed(always('a')), ['a']);
   });
 });

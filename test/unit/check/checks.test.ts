@@ -93,7 +93,7 @@ describe('always, with and without a budget', () => {
 
   judgesAll(cases);
 
-  it('says what was spent, the violations, and the narrowest margin', () => {
+  it('reports the budget use, the violations and the smallest margin', () => {
     const check = always('x <= 1', { longest: 4, total: 20, episodes: 5 });
     const result = judge(check, x(broken([30, 32], [40, 43])));
     assert.deepEqual(result.budget, [
@@ -112,7 +112,7 @@ describe('always, with and without a budget', () => {
     );
   });
 
-  it('says by how much a margin is too small', () => {
+  it('reports the margin when it is smaller than the resolution', () => {
     const result = judge(always('x <= 1', { longest: 4 }), x(broken([30, 33.995]), 10));
     assert.match(
       result.notes[0] ?? '',
@@ -120,17 +120,17 @@ describe('always, with and without a budget', () => {
     );
   });
 
-  it('says how long the run was over before the end of the window', () => {
+  it('reports how long before the end of the window the run ended', () => {
     const result = judge(always('x <= 1', {}, during('run', 5)), x(broken()));
     assert.match(result.notes.join(), /5 s before the end of the window/);
   });
 
-  it('names the signal that was never known', () => {
+  it('names the signal that never had a value', () => {
     const result = judge(always('x <= y'), x(broken()));
     assert.deepEqual(result.notes, ['y had no value in this window']);
   });
 
-  it('says once what several parts of a budget say', () => {
+  it('reports a note only once for several budget components', () => {
     const spec = {
       ...x(broken()),
       ...{ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' },
@@ -173,20 +173,20 @@ describe('eventually', () => {
 
   judgesAll(cases);
 
-  it('shows the time until it held, and the margin', () => {
+  it('reports the time until the condition was true, and the margin', () => {
     const result = judge(eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]])); // prettier-ignore
     assert.deepEqual(result.margin, { of: 'within', unit: 'ns', value: -S });
     assert.deepEqual(result.violations, [{ fromNs: 60 * S, toNs: 63 * S }]);
     assert.equal(result.expected, 'x == 1 to become true within 2 s of cut.end');
   });
 
-  it('is inconclusive for a step that the run did not live to end', () => {
+  it("is inconclusive when the run ended before the step did", () => {
     const spec = { signals: { x: [[-1, 1]] }, steps: { cut: [20, null] }, endS: 40, reason: 'truncated' } as const;
     assert.equal(judge(eventually('x == 1', after, 5), spec).outcome, 'inconclusive');
   }); // prettier-ignore
 });
 
-describe('back, within a time of an edge', () => {
+describe('back', () => {
   const cut = edge('cut', 'start');
   const cases: readonly Case[] = [
     ['in time', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /recovered after 3 s/],
@@ -224,7 +224,7 @@ describe('a fault that lasts for the whole window', () => {
     that('x == 1', edge('cut', 'end')),
   ];
 
-  it('never gives a pass while a probe still tells of the second before', () => {
+  it('never passes while a probe still reflects the previous second', () => {
     const probe = { id: 'ping', kind: 'icmp', params: {}, ok: { lossBelow: 0.2, windowNs: S } };
     const signals = { 'ping.ok': [[-1, true], [20.2, false], [30, true]] } as const; // prettier-ignore
     const spec = { signals, steps: { cut: [20, 20.1] }, resolutionMs: 100 } as const;
@@ -245,7 +245,7 @@ describe('a fault that lasts for the whole window', () => {
   // its effect is seen at once, a part of a look later, or a whole one
   for (const lateS of [0, 0.001, 0.5, 0.999]) {
     for (const check of checks) {
-      it(`never gives a pass, seen ${String(lateS)} s late: ${check.form}`, () => {
+      it(`never passes when the effect is seen ${String(lateS)} s late: ${check.form}`, () => {
         const spec = x([[-1, 1], [20 + lateS, 2], [60 + lateS, 1]], 1000); // prettier-ignore
         assert.notEqual(judge(check, spec).outcome, 'pass', JSON.stringify(judge(check, spec)));
       });
@@ -253,7 +253,7 @@ describe('a fault that lasts for the whole window', () => {
   }
 });
 
-describe('that, at a moment', () => {
+describe('that', () => {
   const cases: readonly Case[] = [
     ['true', that('x == 1', edge('run', 'end')), x([[-1, 1]]), 'pass', /x = 1/],
     ['false', that('x == 1', edge('run', 'end')), x([[-1, 2]]), 'fail', /x = 2/],
@@ -268,15 +268,15 @@ describe('that, at a moment', () => {
   judgesAll(cases);
 });
 
-describe('judgeCheck', () => {
-  it('does not colour a known failure red, and keeps its violations', () => {
+describe('evaluateCheck', () => {
+  it('marks an expected failure as known, and keeps its violations', () => {
     const result = judge(always('x <= 1', {}, during('run'), 'bug 7'), x(broken([30, 31])));
     assert.equal(result.outcome, 'known');
     assert.equal(result.violations.length, 1);
     assert.match(result.notes.join(), /expected failure: bug 7/);
   });
 
-  it('says it loudly when a known failure passes', () => {
+  it('adds a note when an expected failure passes', () => {
     const result = judge(always('x <= 1', {}, during('run'), 'bug 7'), x(broken()));
     assert.equal(result.outcome, 'pass');
     assert.match(result.notes.join(), /now passes.*"bug 7"/);
@@ -289,13 +289,13 @@ describe('judgeCheck', () => {
     );
   });
 
-  it('is inconclusive, with its error, when it crashes', () => {
+  it('is inconclusive and reports the error when the evaluation throws', () => {
     const result = judge(always('x <= $limit'), x(broken()));
     assert.equal(result.outcome, 'inconclusive');
     assert.match(result.notes.join(), /internal error in this check: .*\$limit/);
   });
 
-  it('knows what is known of a part: false and unknown is false', () => {
+  it('decides a condition from its known part: false and unknown is false', () => {
     const spec = { signals: { x: [[-1, 1]], y: [[50, 1]] }, steps: {} } as const;
     assert.equal(judge(never('x > 1 and y > 1'), spec).outcome, 'pass');
     assert.equal(judge(always('x == 1 or y > 1'), spec).outcome, 'pass');

@@ -17,7 +17,7 @@ function judged(spec) {
 
 // prettier-ignore
 describe('convergence', () => {
-  it('has loss and convergence time apart, and failing apart from healing', () => {
+  it("reports loss and convergence time separately, for the failure and for the healing", () => {
     const { convergence, figures } = judged();
     assert.deepEqual(figures, [4, 2, 3.75, 1.5]);
     assert.deepEqual(convergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
@@ -26,13 +26,13 @@ describe('convergence', () => {
     ]);
   });
 
-  it('is full after the last loss, however long the first good packets lasted', () => {
+  it("measures full convergence from the last loss, even after a long good period", () => {
     const { flow } = judged({ signals: { 'users.answered': [[-1, true], [10, false], [14, true], [21, false], [22, true]] } });
     assert.deepEqual([flow.firstMs, flow.fullMs], [4000, 12_000]);
     assert.deepEqual(flow.loss, { count: 2, totalMs: 5000, longestMs: 4000 });
   });
 
-  it('counts packets that came twice or out of order as impaired, not as lost', () => {
+  it("counts duplicated and reordered packets as impaired, not as lost", () => {
     const batch = { receivedSequence: [0, 2, 1, 3, 3, 4], receivedNs: [14, 15, 16, 17, 18, 19].map((s) => s * S) };
     const disorder = new PacketOrder().add(batch);
     assert.deepEqual(disorder, { count: 2, from: 16 * S, to: 18 * S });
@@ -40,13 +40,13 @@ describe('convergence', () => {
     assert.deepEqual([flow.fullMs, flow.loss.totalMs], [8000, 4000]);
   });
 
-  it('has no figure without five good seconds before the next event or the end', () => {
+  it("has no value without five stable seconds before the next event or the end", () => {
     assert.deepEqual(judged({ steps: { cut: [10, 30], other: [18, 20] } }).figures, [null, 2, null, 1.5]);
     assert.deepEqual(judged({ endS: 36 }).figures, [4, null, 3.75, null]);
     assert.equal(judged({ reason: 'interrupted' }).figures[1], null);
   });
 
-  it('does not take the end of a fault for a convergence', () => {
+  it("does not count the end of a fault as a convergence", () => {
     const { flow, tables } = judged({ signals: {
       'users.answered': [[-1, true], [10, false], [30, true]], 'users.way': [[-1, 'core']],
       'fib.unreachable': [[-1, 0], [10, 1], [30, 0]],
@@ -64,7 +64,7 @@ describe('convergence', () => {
     }
     const scattered = [[11, 11.01], [17, 17.02], [28, 28.01]];
 
-    it('says "no reroute" for scattered loss, with no first route and no convergence time', () => {
+    it("reports \"no reroute\" for scattered loss, with no first route and no convergence time", () => {
       const { convergence, figures } = lossy(scattered);
       assert.deepEqual(convergenceRows({ convergence })[0].slice(3), ['-', 'no reroute', '']);
       assert.equal(figures[0], null);
@@ -73,7 +73,7 @@ describe('convergence', () => {
       }
     });
 
-    it('says "not converged" for a flow that is dead at the end or most of the time', () => {
+    it("reports \"not converged\" for a flow that is down at the end or most of the time", () => {
       for (const periods of [
         [[10, 30]], [[29.5, 30]], [...scattered, [29.5, 30]], [[12, 16], [27, 30]], [[10, 20], [20.01, 29.99]],
         [[10, 14], [14.1, 18], [18.1, 22], [22.1, 26], [26.1, 29.9]], [[10, 29.2]],
@@ -100,14 +100,14 @@ describe('convergence', () => {
     });
   });
 
-  it('says that the run ended too early, and how to fix that', () => {
+  it("reports that the run ended too early, and how to fix that", () => {
     const { convergence } = judged({ endS: 34 });
     assert.deepEqual(convergenceRows({ convergence }).slice(2).map((row) => row[4]), Array(2).fill('the run ended too early'));
     assert.match(convergenceNotes(convergence).join(), /^The run ended too early.*Extend "recovery"/);
     assert.deepEqual(convergenceNotes(judged({ endS: 34, reason: 'interrupted' }).convergence), []);
   });
 
-  it('says that the next event came too early', () => {
+  it("reports that the next event came too early", () => {
     const { convergence } = judged({ steps: { cut: [10, 30], other: [18, 20] } });
     assert.deepEqual(convergenceRows({ convergence }).slice(0, 2).map((row) => row[4]), Array(2).fill('the next event came too early'));
   });
@@ -139,37 +139,37 @@ describe('convergence', () => {
     assert.deepEqual(stagesOf([step(17.5, 'r1', 'in-zebra'), step(18.0001, 'r1', 'computed')]), ['in-zebra 7500', 'in-fib 8000']);
   });
 
-  it('does not take tables for healed that lack what they had before the fault', () => {
+  it("does not count tables as healed if they lack routes from before the fault", () => {
     assert.deepEqual(judged({ signals: { 'fib.complete': [[-1, true], [10, false]] } }).figures.slice(2), [3.75, null]);
   });
 
-  it('leaves the end of an outage with the fault', () => {
+  it("attributes the end of an outage to the fault", () => {
     const { convergence } = judged({ signals: {
       'users.delay-max': [[-1, 0.25 * S]], 'users.answered': [[-1, true], [10, false], [30, true]],
     } });
     assert.deepEqual(convergence.events.map(({ flows }) => flows[0].loss.totalMs), [20_000, 0]);
   });
 
-  it('takes no route to nowhere for a first route', () => {
+  it("does not count a non-forwarding route as the first route", () => {
     assert.equal(judged({ more: [route(11, 'r2', '0.0.0.0/0', 'throw')] }).tables.firstMs, 3750);
   });
 
-  it('sees no disorder in packets that several receivers got in order', () => {
+  it("detects no reordering when several receivers got their packets in order", () => {
     assert.equal(new PacketOrder().add({ receivedSequence: [2, 3, 0, 1], receivedNs: [12, 13, 10, 11] }), undefined);
   });
 
-  it('does not say 0 s of a flow that has not come back yet', () => {
+  it("does not report 0 s for a flow that has not returned to its path", () => {
     assert.equal(judged({ signals: { 'users.way': [[-1, 'core'], [14, 'spare']] } }).figures[1], null);
   });
 
-  it('has no figure where records were lost', () => {
+  it("has no value when records were lost", () => {
     const gap = (source) => ({ more: [{ t: 21 * S, type: 'gap', source, lost: 1, since: 20 * S }] });
     assert.deepEqual(judged(gap('netlink')).figures, [4, 2, null, 1.5]);
     assert.equal(judged(gap('users')).flow.loss, null);
     assert.equal(judged({ signals: { 'users.way': [[-1, 'core'], [14, null], [15, 'spare']] } }).flow.outcome, 'unknown');
   });
 
-  it('gives packets on their way to the event that they meet', () => {
+  it("attributes packets in flight to the event that hits them", () => {
     const { figures, convergence } = judged({ signals: {
       'users.delay-max': [[-1, 0.25 * S]],
       'users.answered': [[-1, true], [10, false], [14, true], [29.75, false], [30, true]],
@@ -177,18 +177,18 @@ describe('convergence', () => {
     assert.deepEqual([figures[0], convergence.events[1].flows[0].loss.totalMs], [4, 250]);
   });
 
-  it('takes phases from routes for the flow on its way, and from no step before the event', () => {
+  it("takes phases only from the flow's routes on its path, and from no step before the event", () => {
     const more = [route(13.8, 'fw-a'), route(13.9, 'r2', '10.0.3.0/24'), step(13.5, 'r2', 'in-zebra'), step(9, 'r1', 'flooded')];
     const { flow, tables } = judged({ more });
     assert.deepEqual(flow.phases, judged().flow.phases);
     assert.deepEqual(tables.nodes.map(({ node }) => node), ['r2', 'fw-a', 'r1']);
   });
 
-  it('gives a lower bound for a flow whose way is not seen', () => {
+  it("gives a lower bound for a flow whose path is not visible", () => {
     assert.equal(convergenceRows(judged({ signals: { 'users.way': undefined } }))[0][4], 'at least 4 s');
   });
 
-  it('names the timers in force, and who has another', () => {
+  it("lists the active timers, and the nodes on which they differ", () => {
     const dead = (atS, node, s) => ({ t: atS * S, type: 'routing-timers', node, protocol: 'ospf', timers: [{ name: 'dead', valueNs: s * S }] });
     const { convergence } = judged({ more: [dead(-1, 'r1', 40), dead(-0.5, 'r1', 4), dead(-1, 'r2', 8)] });
     assert.deepEqual(convergenceNotes(convergence), ['OSPF timers: dead 4 s (r1), dead 8 s (r2)']);

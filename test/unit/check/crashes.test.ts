@@ -69,7 +69,7 @@ describe('the check "no crashes"', () => {
     ['a SIGKILL before the lab was ready', [exit(-0.5, 'SIGKILL')], 'inconclusive'],
     ['a daemon that the set-up has stopped', [exit(-0.5, 'SIGTERM')], 'pass'],
   ]) {
-    it(`gives ${outcome} for ${what}`, () => {
+    it(`returns ${outcome} for ${what}`, () => {
       assert.equal(evaluate(events).verdict.outcome, outcome);
     });
   }
@@ -97,7 +97,7 @@ describe('the check "no crashes"', () => {
     ['another program', { program: 'bgpd' }, exit(5, 3), 'fail'],
     ['an exit after the window', { during: during('cut') }, exit(21, 3), 'fail'],
   ]) {
-    it(`with may-exit gives ${outcome} for ${what}`, () => {
+    it(`returns ${outcome} with may-exit for ${what}`, () => {
       const [check] = evaluate([event], [{ nodes: ['a'], program: 'cmd', ...rule }]).checks;
       assert.equal(check.outcome, outcome);
     });

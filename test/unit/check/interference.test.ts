@@ -16,18 +16,18 @@ function act(rc: number | null, problem?: string): RunEvent {
   };
 } // prettier-ignore
 
-describe('what kept a run from being what was asked for', () => {
-  it('is a guard that nobody named', () => {
+describe('findInterferences', () => {
+  it("reports a guard that no check reads", () => {
     const { run } = makeRun({});
     assert.deepEqual(interferences(run, [guard]), ["guard 'storm' ended step 'bursts' at 12 s, because its condition was met: x > 1"]);
   }); // prettier-ignore
 
-  it('is none that a check reads: that is data', () => {
+  it('ignores a guard that a check reads', () => {
     const { run } = makeRun({ checks: [never('guard.storm')] });
     assert.deepEqual(interferences(run, [guard]), []);
   });
 
-  it('is an act that failed, with what it said last', () => {
+  it('reports a failed action with its last output line', () => {
     const { run } = makeRun({});
     assert.deepEqual(interferences(run, [act(0)]), []);
     assert.deepEqual(interferences(run, [act(2)]), [
@@ -39,7 +39,7 @@ describe('what kept a run from being what was asked for', () => {
   });
 });
 
-describe('a guard that could not see', () => {
+describe('a guard whose condition was always unknown', () => {
   const condition = { text: 'web.latency > 1s', expression: parseExpression('web.latency > 1s') };
   const planned = { name: 'slow', conditions: [condition], holdNs: 0, then: 'heal' };
   const outcome = (latency, end = { guard: planned }) => {
@@ -56,7 +56,7 @@ describe('a guard that could not see', () => {
     return [is, reason];
   };
 
-  it('is no reason to pass, and the cause is said', () => {
+  it('makes the run inconclusive, and gives the cause', () => {
     const [is, reason] = outcome([[0, null]]);
     assert.equal(is, 'inconclusive');
     assert.match(
@@ -65,14 +65,14 @@ describe('a guard that could not see', () => {
     );
   });
 
-  it('is like a condition that was to end a step', () => {
+  it('is treated like an end condition that was always unknown', () => {
     const ends = { type: 'condition', conditions: [condition], holdNs: 0 };
     const [is, reason] = outcome([[0, null]], { ends });
     assert.equal(is, 'inconclusive');
     assert.match(reason, /the end condition of step 'cut' could not be evaluated: web\.latency/);
   });
 
-  it('is none that saw at least once', () => {
+  it('does not affect the result if the condition had a value at least once', () => {
     assert.equal(outcome([[0, null], [15, 1e6]])[0], 'pass'); // prettier-ignore
   });
 });

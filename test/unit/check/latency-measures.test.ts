@@ -69,7 +69,7 @@ describe('latency measures', () => {
     assert.equal(plots.at(-1)?.summary, 'ping: mean 9.8 ms, maximum 80 ms');
   });
 
-  it('record the share of packets that they cover', () => {
+  it('record the fraction of packets that they cover', () => {
     const { status, answered } = figure(
       pings(20, (_, i) => (i % 4 === 0 ? null : 2)),
       'p99',
@@ -86,7 +86,7 @@ describe('latency measures', () => {
     );
   });
 
-  it('record that share for expressions over the per-second signals too', () => {
+  it('also record that fraction for expressions over per-second signals', () => {
     const lossy = pings(20, (_, i) => (i % 4 === 0 ? null : 2));
     for (const [form, text] of [
       ['p50', 'ping.rtt-max'],
@@ -97,7 +97,7 @@ describe('latency measures', () => {
     }
   });
 
-  it('give percentiles to 1 %', () => {
+  it('give percentiles with 1% precision', () => {
     const ramp = pings(1000, (_, i) => 1 + (i % 100));
     assert.ok(Math.abs(Number(figure(ramp, 'p50', 'ping.rtt').value) - 50) <= 0.5);
     assert.ok(Math.abs(Number(figure(ramp, 'p99', 'ping.rtt').value) - 99) <= 0.99);
@@ -117,7 +117,7 @@ describe('latency measures', () => {
     });
   }
 
-  it('say how many packets were lost', () => {
+  it('report how many packets were lost', () => {
     const lossy = pings(20, (_, i) => (i % 4 === 0 ? null : 3));
     assert.match(figure(lossy, 'p99', 'ping.rtt').notes[0], /25 of 100 samples/);
   });
@@ -127,7 +127,7 @@ describe('latency measures', () => {
     assert.equal(figure(outage, 'max', 'ping.rtt').value, null);
   });
 
-  it('are labelled when they come from one-second values', () => {
+  it('are labeled when they come from one-second values', () => {
     const stored = spikes.map((event) => ({ ...event, delays: undefined }));
     const old = figure(stored, 'p99', 'ping.rtt');
     assert.equal(old.value?.toFixed(1), '9.8');

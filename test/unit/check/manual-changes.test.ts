@@ -23,14 +23,14 @@ const edge = (of: string, seconds = 0): WindowEdge => ({
   offsetNs: seconds * S,
 });
 
-describe('a touched run', () => {
+describe('a run with a manual change', () => {
   function outcome(spec: Spec): readonly [string, string] {
     const { run, events } = makeRun({ checks: [always('x <= 1')], ...spec });
     const result = evaluateRun(run, events, [...calmHost, touched]);
     return [result.outcome, result.reason];
   }
 
-  it('is inconclusive although its checks held', () => {
+  it('is inconclusive although its checks passed', () => {
     assert.deepEqual(outcome({ signals: { x: [[-1, 1]] } }), [
       'inconclusive',
       'the lab was changed manually: a shell or command ran in r1',
@@ -46,7 +46,7 @@ describe('a touched run', () => {
     );
   });
 
-  it('still fails', () => {
+  it('keeps a failure', () => {
     assert.equal(outcome({ signals: { x: [[-1, 2]] } })[0], 'fail');
   });
 });
@@ -91,7 +91,7 @@ describe('a paused run', () => {
     ['cut+1s', 1, ['inconclusive', 'inconclusive', 'inconclusive']],
     ['cut+1s', 2, ['fail', 'fail', 'fail']],
   ] as const) {
-    it(`judges each check after a pause at ${pauseAt}, with x = ${x}`, () => {
+    it(`evaluates each check after a pause at ${pauseAt}, with x = ${x}`, () => {
       const checks = [base, { ...eventually(edge('ready'), 30), name: 'fixed deadline' }];
       const { run, events } = makeRun({
         signals: { x: [[-1, x]] },
@@ -106,7 +106,7 @@ describe('a paused run', () => {
     });
   }
 
-  it('has no value for a measure whose fixed period the fault has left, and does not pass', () => {
+  it('drops the value of a measure whose fixed window no longer covers the fault, and does not pass', () => {
     const measured = (name, window) => ({ ...base, name, form: 'time', window });
     const measures = [
       measured('fixed', { text: '', from: edge('ready'), to: edge('ready', 30) }),
@@ -146,12 +146,12 @@ describe('the time of --pause-at', () => {
     assert.deepEqual(times, [20 * S, 60 * S, 61 * S]);
   });
 
-  it('accepts times as scenarios and reports write them', () => {
+  it('accepts the time formats of scenarios and reports', () => {
     const times = ['4m50s', '1.272 s', 'cut+1m1s'].map((text) => pauseTimeNs([cut], text));
     assert.deepEqual(times, [290 * S, 1.272 * S, 81 * S]);
   });
 
-  it('is unknown for any other text', () => {
+  it('is undefined for any other text', () => {
     for (const text of ['', 'cat', 'cat+1s', 'cut+', 'cut+1', '-1s', '1constructor']) {
       assert.equal(pauseTimeNs([cut], text), undefined, text);
     }

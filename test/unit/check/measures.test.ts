@@ -25,7 +25,7 @@ const rtt: Spec = {
   types: { d: 'duration' },
 }; // prettier-ignore
 
-describe('measure', () => {
+describe('evaluateMeasure', () => {
   const cases: readonly [string, PlannedMeasure, Spec, Partial<MeasureResult>][] = [
     ['time', measureOf('time', 'x > 1', during('cut')), masters, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
     ['longest', measureOf('longest', 'x > 1'), masters, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
@@ -65,20 +65,20 @@ describe('measure', () => {
   ]; // prettier-ignore
 
   for (const [name, planned, spec, note] of unknown) {
-    it(`gives no figure for ${name}, and says why`, () => {
+    it(`has no value for ${name}, and gives the reason`, () => {
       const result = figure(planned, spec);
       assert.equal(result.value, null);
       assert.match(result.notes.join(), note);
     });
   }
 
-  it('leaves out what was not known, and says how much', () => {
+  it('excludes time without data, and reports its length', () => {
     const result = figure(measureOf('time', 'd > 15ms'), rtt);
     assert.equal(result.value, 49);
     assert.match(result.notes.join(), /no data for 1 s of the window/);
   });
 
-  it('says beside a latency, and only there, that warp omits computing', () => {
+  it('adds the warp clock note only to latencies', () => {
     assert.deepEqual(figure(measureOf('max', 'd', during('run', -1)), rtt, 'warp').notes, [
       WARP_NOTE,
     ]);

@@ -39,17 +39,17 @@ const twice = (text, type) =>
     .join('\n');
 const outcomeOf = (text) => renderReports(text).result;
 
-describe('a run whose logs lack something', () => {
+describe('a run with incomplete logs', () => {
   const whole = wholeRun();
 
-  it('passes when they lack nothing', () => {
+  it('passes when the logs are complete', () => {
     const { outcome, reason } = outcomeOf(whole);
     assert.equal(outcome, 'pass', reason);
   });
 
   for (const file of ['events', 'host']) {
     for (const type of typesIn(whole[file])) {
-      it(`does not pass without '${type}' in ${file}.ndjson, nor with each of them twice`, () => {
+      it(`does not pass when '${type}' is missing or duplicated in ${file}.ndjson`, () => {
         for (const change of [without, twice]) {
           const { outcome, reason } = outcomeOf({ ...whole, [file]: change(whole[file], type) });
           assert.notEqual(outcome, 'pass');
@@ -61,7 +61,7 @@ describe('a run whose logs lack something', () => {
       });
     }
 
-    it(`does not pass when ${file}.ndjson ends in the middle, wherever`, () => {
+    it(`does not pass when ${file}.ndjson is truncated at any point`, () => {
       const lines = whole[file].trimEnd().split('\n');
       for (const share of [0, 0.2, 0.5, 0.9]) {
         const text = lines.slice(0, Math.floor(lines.length * share)).join('\n');
@@ -72,7 +72,7 @@ describe('a run whose logs lack something', () => {
     });
   }
 
-  it('does not blame the engine for a log that was truncated after it had written it', () => {
+  it('does not blame the engine for a log that was truncated afterward', () => {
     const events = whole.events.slice(0, -3000);
     const reason =
       'the log is truncated: the engine finished events.ndjson, but its end is missing';
@@ -82,7 +82,7 @@ describe('a run whose logs lack something', () => {
     assert.match(outcomeOf({ ...whole, events, host }).reason, /the engine was killed \(SIGKILL\)/);
   });
 
-  it('says what is not known, and why', () => {
+  it('reports the missing evidence and its cause', () => {
     const { outcome, reason } = outcomeOf({ ...whole, host: '' });
     assert.equal(outcome, 'inconclusive');
     assert.match(
@@ -91,7 +91,7 @@ describe('a run whose logs lack something', () => {
     );
   });
 
-  it('does not pass when nobody measured whether the machine kept up', () => {
+  it('does not pass when no timing data was recorded', () => {
     const lines = whole.host
       .trimEnd()
       .split('\n')
@@ -110,20 +110,20 @@ describe('a run whose logs lack something', () => {
     assert.equal(outcomeOf(warp).outcome, 'pass');
   });
 
-  it('keeps what undid a dead engine later', () => {
+  it('accepts records that a later cleanup appended', () => {
     const undone = { wall: 1, type: 'undone', by: 'cleanup', what: ['x'], failures: [] };
     const host = `${whole.host}${JSON.stringify(undone)}\n`;
     assert.equal(outcomeOf({ ...whole, host }).outcome, 'pass');
   });
 });
 
-describe('a run of a version that promised less', () => {
+describe('a run from an older version with fewer records', () => {
   const { run, events, host } = wholeRun();
   const old = { events, host: without(without(host, 'late'), 'ended') };
   const { records: _, ...oldRun } = run;
   const ended = `${JSON.stringify({ wall: 1, type: 'ended', wallMs: 1 })}\n`;
 
-  it('passes without the records that it never had', () => {
+  it('passes without the records that this version did not write', () => {
     const { outcome, reason } = outcomeOf({ ...old, run: oldRun, host: old.host + ended });
     assert.equal(outcome, 'pass', reason);
   });

@@ -14,20 +14,20 @@ function judged(ratio, [hit, seen], dependence) {
   return doseResult(dose, 40 * S, [dose], run).judged;
 }
 
-describe('a share of frames', () => {
-  it('may be off by what chance does to so many', () => {
+describe('verification of a loss ratio', () => {
+  it('allows the sampling error for the number of frames', () => {
     assert.equal(judged(0.3, [41, 100]), 'as-asked');
     assert.equal(judged(0.3, [410, 1000]), 'off');
   });
 
-  it('leaves nothing to chance but a frame, where all or none are to be hit', () => {
+  it('allows only one frame of error for a ratio of 0 or 1', () => {
     assert.equal(judged(1, [9, 10]), 'as-asked');
     assert.equal(judged(1, [8, 10]), 'off');
     assert.equal(judged(1, [0, 3]), 'off');
     assert.equal(judged(0, [2, 10]), 'off');
   });
 
-  it('may be off by more where the frames of a burst fare alike', () => {
+  it('allows a larger error for correlated burst loss', () => {
     // 40 s are worth 143 looks
     const bursts = { per: 'time', correlationNs: 0.14 * S };
     assert.equal(judged(0.3, [410, 1000], bursts), 'as-asked');

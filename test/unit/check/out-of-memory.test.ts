@@ -6,17 +6,17 @@ const full = { wall: 1, type: 'out-of-memory', guestMemoryMb: 2048, killed: ['os
 const SAYS =
   /out of memory: the lab needs more than the embedded kernel's 2048 MB, and ospfd was killed \(add 'needs: \{memory: 4GB\}'/;
 
-describe('a run that was out of memory', () => {
+describe('a run that ran out of memory', () => {
   const { run, events, host } = flakyWanRun(1);
   const told = `${JSON.stringify(full)}\n${host}`;
 
-  it('has no verdict, though it went on to its end', () => {
+  it('is inconclusive even if it completed', () => {
     const { outcome, reason } = renderReports({ run, events, host: told }).result;
     assert.equal(outcome, 'inconclusive');
     assert.match(reason, SAYS);
   });
 
-  it('says so when that was its end', () => {
+  it('reports the cause if it ended early', () => {
     const truncated = events.split('\n').slice(0, 10).join('\n');
     const { result, report } = renderReports({ run, events: `${truncated}\n`, host: told });
     assert.equal(result.outcome, 'inconclusive');

@@ -5,7 +5,7 @@ import { ChaosError } from '../../../src/errors.ts';
 const line = '{"t":1,"type":"ready"}\n';
 
 describe('readEvents', () => {
-  it('reads one event a line and skips empty ones', () => {
+  it('reads one event per line and skips empty lines', () => {
     assert.deepEqual(readEvents(`${line}\n${line}`), {
       records: [
         { t: 1, type: 'ready' },
@@ -15,19 +15,19 @@ describe('readEvents', () => {
     });
   });
 
-  it('takes a whole last line that has no newline', () => {
+  it('accepts a complete last line without a newline', () => {
     assert.equal(readEvents(line + line.trim()).records.length, 2);
   });
 
   for (const tail of ['{"t":2,"ty', '{', '{"t":2}', '12', 'null']) {
-    it(`leaves out a truncated last line: ${tail}`, () => {
+    it(`skips a truncated last line: ${tail}`, () => {
       const log = readEvents(line + tail);
       assert.equal(log.cut, true);
       assert.equal(log.records.length, 1);
     });
   }
 
-  it('refuses a broken line in the middle, with its number', () => {
+  it('rejects an invalid line in the middle, with its line number', () => {
     assert.throws(
       () => readEvents(`${line}{"t":2,"ty\n${line}`),
       (error) =>
@@ -59,7 +59,7 @@ describe('readEvents', () => {
       /signals/,
     ],
   ] as const) {
-    it(`refuses an event that is not as its type has it: ${message}`, () => {
+    it(`rejects an event with an invalid field: ${message}`, () => {
       assert.throws(
         () => readEvents(`${line}${JSON.stringify({ t: 2, ...event })}\n${line}`),
         (error) => {
@@ -74,17 +74,17 @@ describe('readEvents', () => {
     });
   }
 
-  it('takes types and members that it does not know', () => {
+  it('accepts unknown types and fields', () => {
     const { records } = readEvents('{"t":1,"type":"ready","more":{}}\n{"t":2,"type":"of-2030"}\n');
     assert.equal(records.length, 2);
   });
 
-  it('reads nothing from nothing', () => {
+  it('returns no records for an empty log', () => {
     assert.deepEqual(readEvents(''), { records: [], cut: false });
     assert.deepEqual(readHostEvents(''), { records: [], cut: false });
   });
 
-  it('wants wall times in host.ndjson', () => {
+  it('requires wall-clock times in host.ndjson', () => {
     assert.equal(readHostEvents('{"wall":1,"type":"ended","wallMs":1}\n').records.length, 1);
     assert.throws(() => readHostEvents(`${line}${line}`), ChaosError);
   });

@@ -31,41 +31,41 @@ const steps = (
   return history.fromNs.map((at, i) => [at, history.values[i] ?? null]);
 };
 
-describe('signalHistories', () => {
-  it('makes a step function, without steps that change nothing', () => {
+describe('buildSignalHistories', () => {
+  it('builds a step function without redundant steps', () => {
     assert.deepEqual(steps([set(1, 5), set(2, 5), set(3, 6)]), [[1, 5], [3, 6]]); // prettier-ignore
   });
 
-  it('backdates with since, over what was believed meanwhile', () => {
+  it('backdates a value with since, and replaces later values', () => {
     const events = [set(1, 1), set(5, 2), set(7, 1), set(9, 3, 4)];
     assert.deepEqual(steps(events), [[1, 1], [4, 3]]); // prettier-ignore
   });
 
-  it('backdates before all that was known', () => {
+  it('backdates a value to before the first step', () => {
     assert.deepEqual(steps([set(5, 1), set(6, 2, 2)]), [[2, 2]]);
   });
 
-  it('takes the last value of one instant', () => {
+  it('keeps the last of several values at one instant', () => {
     assert.deepEqual(steps([set(1, 1), set(4, 2), set(4, 3)]), [[1, 1], [4, 3]]); // prettier-ignore
   });
 
-  it('knows nothing during a gap of its own source, and afterwards what was set last', () => {
+  it('marks a signal unknown during a gap of its source, and then restores the latest value', () => {
     const events = [set(1, 1), set(5, 2), gap(4, 6, 'gw'), set(9, 3)];
     assert.deepEqual(steps(events), [[1, 1], [4, null], [6, 2], [9, 3]]); // prettier-ignore
   });
 
-  it('blanks every observer when the capture lost frames, and no probe', () => {
+  it('marks all observers but no probes unknown when the capture lost frames', () => {
     const events = [set(1, 1), set(1, true, undefined, 'users.ok'), gap(4, 6, 'capture')];
     assert.deepEqual(steps(events), [[1, 1], [4, null], [6, 1]]); // prettier-ignore
     assert.deepEqual(steps(events, 'users.ok'), [[1, true]]);
   });
 
-  it('does nothing for a gap without length', () => {
+  it('ignores an empty gap', () => {
     assert.deepEqual(steps([set(1, 1), gap(4, 4, 'gw')]), [[1, 1]]);
   });
 });
 
-describe('valueAt and everKnown', () => {
+describe('valueAt and wasEverKnown', () => {
   const history = signalHistories([set(2, 7), set(5, null), set(8, 9)], new Set()).get('gw.x');
 
   for (const [at, value] of [[0, null], [2, 7], [4.9, 7], [5, null], [8, 9], [99, 9]] as const) {
@@ -80,14 +80,14 @@ describe('valueAt and everKnown', () => {
     });
   } // prettier-ignore
 
-  it('knows nothing of a signal that does not exist', () => {
+  it('treats a missing signal as unknown', () => {
     assert.equal(valueAt(undefined, 1), null);
     assert.equal(everKnown(undefined, 0, 9), false);
   });
 });
 
-describe('unknownText', () => {
-  it('says why a probe has no figures', () => {
+describe('formatUnknownSignals', () => {
+  it('explains why a probe has no value', () => {
     const events = [
       set(1, 'refused', undefined, 'web.problem'),
       set(1, 'none', undefined, 'db.problem'),

@@ -49,7 +49,7 @@ describe('a latency check', () => {
     });
   }
 
-  it('is inconclusive if another signal decides only a part of the window', () => {
+  it('is inconclusive if another signal decides only part of the window', () => {
     const partly = [
       always('spare or ping.rtt < 1ms', {}, during('cut')),
       that('not spare and ping.rtt < 1ms', edge('cut', 'start', 1.2)),

@@ -27,7 +27,7 @@ describe('resolveWindow', () => {
     });
   }
 
-  it('reaches past the end of the run where it was asked to', () => {
+  it('can extend past the end of the run', () => {
     const window = resolveWindow(during('cut', 60), usual);
     assert.deepEqual(window, { found: true, fromNs: 20 * S, toNs: 110 * S });
   });
@@ -38,14 +38,14 @@ describe('resolveWindow', () => {
     ['a window turned round', { text: 'x', from: edge('cut', 'end'), to: edge('cut', 'start') }, /empty/],
     ['a window after the run', { text: 'x', from: edge('run', 'end', 5), to: edge('run', 'end', 9) }, /5 s before the window/],
   ] as const) {
-    it(`finds no ${name}`, () => {
+    it(`does not resolve ${name}`, () => {
       const resolved = resolveWindow(window, usual);
       assert.equal(resolved.found, false);
       assert.match(resolved.why, why);
     });
   } // prettier-ignore
 
-  it('finds nothing when the lab never became ready', () => {
+  it('resolves nothing when the lab never became ready', () => {
     const never = times({ ready: false, reason: 'never-ready' });
     assert.match(
       (resolveWindow(during('run'), never) as { why: string }).why,
@@ -53,13 +53,13 @@ describe('resolveWindow', () => {
     );
   });
 
-  it('lets a step that never ended reach past all that was seen', () => {
+  it('extends an unfinished step past the end of the run', () => {
     const killed = times({ steps: { cut: [20, null] }, endS: 30, reason: 'truncated' });
     assert.deepEqual(resolveEdge(edge('cut', 'end', 5), killed), { found: true, atNs: Infinity });
     assert.equal(killed.reason, 'truncated');
   });
 
-  it('has no recovery when the run ended before it', () => {
+  it('has no recovery window when the run ended before it', () => {
     const cut = times({ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' });
     assert.match(
       (resolveEdge(edge('recovery', 'start'), cut) as { why: string }).why,
@@ -67,7 +67,7 @@ describe('resolveWindow', () => {
     );
   });
 
-  it('takes the windows of the plan in a control run without faults', () => {
+  it("uses the planned windows in a control run", () => {
     const { run, events } = makeRun({ endS: 90 });
     const [bursts] = makeRun({}).run.plan.steps;
     assert.equal(bursts, undefined);
@@ -78,8 +78,8 @@ describe('resolveWindow', () => {
   }); // prettier-ignore
 });
 
-describe('runTimes', () => {
-  it('covers every moment at which a fault can have acted', () => {
+describe('computeRunTimes', () => {
+  it("covers all the time in which a fault may have acted", () => {
     const { run, events } = makeRun({ endS: 90 });
     const at = (name: 'start' | 'on' | 'off' | 'end', s: number) =>
       ({ t: s * S, type: 'edge', step: 's', edge: name, scheduled: s * S, from: s * S - 5, to: s * S + 7 }) as const;

@@ -28,7 +28,7 @@ describe('the messages of chaos debug', () => {
     assert.equal(line, 'The lab did not become ready. It keeps running in real time.');
   });
 
-  it('says so when the replay became ready and the stored run did not', () => {
+  it('reports that the replay became ready although the stored run did not', () => {
     assert.match(heldLines(target(beforeReady), replay({}))[0], /became ready this time/);
   });
 

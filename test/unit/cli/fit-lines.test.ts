@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { fitLines } from '../../../src/cli/fit-lines.ts';
 
-describe('lines that fit a terminal', () => {
-  it('go on below their text, with words kept whole', () => {
+describe('wrapLines', () => {
+  it('wraps at word boundaries and aligns with the last column', () => {
     assert.equal(
       fitLines('expect    two masters in bursts stay within budget\nshort', 30),
       [
@@ -15,14 +15,14 @@ describe('lines that fit a terminal', () => {
     );
   });
 
-  it('keep what is indented indented, and a word that is too long as it is', () => {
+  it('keeps the indentation and does not split a long word', () => {
     assert.equal(
       fitLines(`    one ${'x'.repeat(20)} two`, 12),
       `    one\n    ${'x'.repeat(20)}\n    two`,
     );
   });
 
-  it('say the same words in the same order, none too long where it can be', () => {
+  it('preserves the words and their order, and respects the width', () => {
     const words = fc.array(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 1, maxLength: 40 });
     fc.assert(
       fc.property(words, fc.integer({ min: 10, max: 60 }), (some, columns) => {

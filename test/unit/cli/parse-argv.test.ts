@@ -28,7 +28,7 @@ const refused: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
   [['x.yml', '--quiet.loud'], /unknown option --quiet\.loud/],
 ];
 
-describe('a command that runs another', () => {
+describe('a command that runs another program', () => {
   const exec = {
     rest: 'COMMAND',
     positionals: [{ name: 'node', about: 'a node', required: true }],
@@ -39,16 +39,16 @@ describe('a command that runs another', () => {
     ['a', '--lab=l', 'ip', '-br', 'a', '--', '--lab', 'x'],
     ['a', '--lab', 'l', '--', 'ip', '-br', 'a', '--', '--lab', 'x'],
   ]) {
-    it(`leaves it its own options: ${argv.join(' ')}`, () => {
+    it(`passes the remaining options to the program: ${argv.join(' ')}`, () => {
       const rest = ['ip', '-br', 'a', '--', '--lab', 'x'];
       assert.deepEqual(parseArgv(exec, argv), { node: 'a', lab: 'l', rest });
     });
   }
 });
 
-describe('the arguments of a command', () => {
+describe('parseArgv', () => {
   for (const [argv, message, hint] of refused) {
-    it(`refuse: ${argv.join(' ') || '(none)'}`, () => {
+    it(`rejects ${argv.join(' ') || '(none)'}`, () => {
       assert.throws(
         () => parseArgv(run, argv),
         (error: unknown) => {
@@ -62,14 +62,14 @@ describe('the arguments of a command', () => {
     });
   }
 
-  it('keep text as text: a seed with leading zeros, a parameter with dots', () => {
+  it('does not reinterpret a seed with leading zeros or a parameter with dots', () => {
     const args = parseArgv(run, ['a.yml', '--seed', '007', '--set', 'a.b=1e3', 'b.yml']);
     assert.equal(args.seed, 7);
     assert.deepEqual(args.set, ['a.b=1e3']);
     assert.deepEqual(args.file, ['a.yml', 'b.yml']);
   });
 
-  it('take --no-faults as an option of its own, not as "faults: false"', () => {
+  it('treats --no-faults as an option name, not as a negation', () => {
     assert.equal(parseArgv(run, ['x', '--no-faults'])['no-faults'], true);
   });
 });

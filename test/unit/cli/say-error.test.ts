@@ -13,7 +13,7 @@ function said(error: unknown): { readonly code: number; readonly text: string } 
 const fileError = (code: string, path?: string): Error =>
   Object.assign(new Error(`${code}: so it is`), { code, ...(path !== undefined && { path }) });
 
-describe('an error that is said', () => {
+describe('printError', () => {
   // [what happened, exit code, what is said]
   const cases: readonly (readonly [Error, number, string])[] = [
     [fileError('ENOSPC', '/x/report.html'), EXIT.cannotRunHere, 'no space left: /x/report.html'],
@@ -32,12 +32,12 @@ describe('an error that is said', () => {
     ],
   ];
   for (const [error, code, text] of cases) {
-    it(`of the surroundings is no bug: ${text}`, () => {
+    it(`does not report a file system error as an internal error: ${text}`, () => {
       assert.deepEqual(said(error), { code, text: `chaos: ${text}\n` });
     });
   }
 
-  it('of a limit of this process names the limit', () => {
+  it('names the process limit that was exceeded', () => {
     const { code, text } = said(fileError('EMFILE', '/x'));
     assert.equal(code, EXIT.cannotRunHere);
     assert.match(text, /too many files are open: \/x\n {2}hint: .*ulimit -n/);

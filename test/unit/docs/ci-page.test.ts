@@ -30,7 +30,7 @@ async function load(words) {
 }
 
 describe('docs/guides/ci.md', () => {
-  it('has a workflow for hosted and own runners of GitHub, and one for GitLab', () => {
+  it('has workflows for hosted and self-hosted GitHub runners, and for GitLab', () => {
     assert.deepEqual(
       workflows.map((one) => one.jobs?.chaos['runs-on'] ?? one.chaos.image),
       ['ubuntu-24.04', ['self-hosted', 'linux', 'x64'], 'node:22-bookworm'],
@@ -50,11 +50,11 @@ describe('docs/guides/ci.md', () => {
   });
 
   const own = scripts.filter((line) => line.startsWith('npx chaos '));
-  it('calls chaos in each of them', () => {
+  it('calls chaos in the workflows', () => {
     assert.ok(own.length >= 5, scripts.join('\n'));
   });
   for (const line of new Set(own)) {
-    it(`has commands and options that exist: ${line}`, async () => {
+    it(`uses only existing commands and options: ${line}`, async () => {
       const words = line.split(' ').slice(2).map((word) => word.replaceAll('"', '')); // prettier-ignore
       const [command, argv] = await load(words);
       parseArgv(command, argv);

@@ -14,8 +14,8 @@ function filesIn(text: string): readonly string[] {
   return named.filter((file) => file !== 'x-run.ts');
 }
 
-describe('comments of the source', () => {
-  it('name files that exist', () => {
+describe('source comments', () => {
+  it('only name files that exist', () => {
     const missing = sources
       .filter((source) => source.startsWith('src/'))
       .flatMap((source) =>

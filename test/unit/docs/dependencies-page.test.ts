@@ -11,14 +11,14 @@ describe('docs/contributing/dependencies.md', () => {
   const [shipped = ''] = page.split('\n## ');
   const rows = [...shipped.matchAll(/^\| ([a-z][a-z0-9-]*) +\|/gm)].map(([, name]) => name ?? '');
 
-  it('has one line for each package that ships, and no other', () => {
+  it('has exactly one row for each runtime dependency', () => {
     assert.deepEqual(
       rows.filter((name) => name !== 'package').sort(),
       Object.keys(dependencies).sort(),
     );
   });
 
-  it('names each package of development', () => {
+  it('names each development dependency', () => {
     const words: Readonly<Record<string, string>> = {
       '@preact/signals': 'signals',
       'typescript-eslint': 'typescript-eslint',

@@ -44,7 +44,7 @@ describe('the code in docs/', () => {
     assert.deepEqual(said, []);
   });
 
-  it('does not stand in the way of a real file', () => {
+  it('does not shadow a real file', () => {
     assert.deepEqual(
       [...files.keys()].filter((path) => existsSync(path)),
       [],
@@ -52,7 +52,7 @@ describe('the code in docs/', () => {
   });
 
   for (const what of ['a-fault', 'an-observer', 'a-probe', 'a-store', 'a-service', 'a-driver']) {
-    it(`has a page that builds ${what.replace('-', ' ')} from nothing`, () => {
+    it(`has a page that builds ${what.replace('-', ' ')} from scratch`, () => {
       const pages = [...files.values()].map(({ page }) => page);
       assert(pages.includes(`docs/contributing/writing-${what}.md`));
     });

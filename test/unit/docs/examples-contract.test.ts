@@ -31,18 +31,18 @@ const shipped: Readonly<Record<string, Kinds>> = {
   probe: probeKinds,
 };
 
-describe('the examples of the guides, registered as these say', () => {
+describe("the guides' examples, registered as documented", () => {
   for (const [family, [kinds, describeKind]] of Object.entries(families)) {
     const added = Object.values(kinds).filter(({ name }) => !(name in (shipped[family] ?? {})));
 
-    it(`have a kind of ${family}`, () => {
+    it(`include a kind of ${family}`, () => {
       assert.notDeepEqual(added, []);
     });
 
     added.forEach(describeKind);
   }
 
-  it('have an image, with names that no other stands for', async () => {
+  it('include an image whose names do not conflict with other images', async () => {
     const { iperf3 } = await importWithExamples<{ iperf3: Image }>(
       `export * from './src/service/iperf3.ts'`,
     );

@@ -23,7 +23,7 @@ const pages = [
 
 for (const { file, text, kinds } of pages) {
   describe(file, () => {
-    it('is what the schemas say (CHAOS_UPDATE_DOCS=1 writes it)', async () => {
+    it('matches the schemas (set CHAOS_UPDATE_DOCS=1 to regenerate it)', async () => {
       const path = new URL(file, root).pathname;
       const style = (await resolveConfig(path)) ?? {};
       const formatted = await format(text, { ...style, filepath: path });
@@ -38,7 +38,7 @@ for (const { file, text, kinds } of pages) {
       }
     });
 
-    it('says of every parameter what it takes and does', () => {
+    it('documents the type and purpose of every parameter', () => {
       const rows = text.split('\n').filter((line) => line.startsWith('| `'));
       assert.ok(rows.length > 15);
       assert.deepEqual(
@@ -49,7 +49,7 @@ for (const { file, text, kinds } of pages) {
   });
 }
 
-describe('parameters within maps', () => {
+describe('nested parameters', () => {
   it('are listed as a map if the user chooses their keys', () => {
     assert.match(probeDocs(lab), /^\| `addresses` \| map \|/m);
   });

@@ -41,7 +41,7 @@ describe('the documentation', () => {
   for (const page of pages) {
     const text = readFileSync(join(root, page), 'utf8');
 
-    it(`has links that lead somewhere: ${page}`, () => {
+    it(`has no broken links: ${page}`, () => {
       const links = [...text.matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => link);
       assert.deepEqual(
         links.map((link) => problemOf(page, link)).filter((problem) => problem !== undefined),
@@ -49,7 +49,7 @@ describe('the documentation', () => {
       );
     });
 
-    it(`names files that exist: ${page}`, () => {
+    it(`only names files that exist: ${page}`, () => {
       const missing = pathsIn(text).filter(
         (path) => globSync(path, { cwd: root, expandDirectories: true, dot: true }).length === 0,
       );

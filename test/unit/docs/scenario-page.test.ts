@@ -15,7 +15,7 @@ describe('docs/reference/scenario.md', () => {
 
   for (const text of examples) {
     const name = /^name: (\S+)/m.exec(text)?.[1] ?? '?';
-    it(`has an example that plans: ${name}`, () => {
+    it(`has an example that can be planned: ${name}`, () => {
       const scenario = readScenario(text, `${name}.yml`);
       const topology = readTopology(readFileSync(labPath, 'utf8'), 'two-nodes.clab.yml', {
         environment: {},
@@ -25,7 +25,7 @@ describe('docs/reference/scenario.md', () => {
     });
   }
 
-  it('names every key of the top level that is executable', () => {
+  it('mentions every supported top-level key', () => {
     const { properties } = scenarioJsonSchema() as { properties: object };
     const mentioned = new Set([...page.matchAll(/`([a-z-]+)`/g)].map(([, word]) => word));
     const notYet = ['variants', 'compare'];

@@ -5,7 +5,7 @@ import { root } from './examples.ts';
 
 const pages = ['*.md', 'docs/**/*.md', 'labs/README.md', 'scenarios/*.yml'];
 
-describe('YAML that people copy', () => {
+describe('YAML examples', () => {
   for (const file of globSync(pages, { cwd: root })) {
     const text = readFileSync(root + file, 'utf8');
     const blocks = file.endsWith('.md')
@@ -14,7 +14,7 @@ describe('YAML that people copy', () => {
     if (blocks.length === 0) continue;
 
     // prettier makes them of flow maps that are too long for a line
-    it(`has no flow map over several lines: ${file}`, () => {
+    it(`have no multi-line flow map: ${file}`, () => {
       const lines = blocks.join('').split('\n');
       assert.deepEqual(
         lines.filter((line) => /^ *(- )?\{$|: \{$|^ +\{ /.test(line)),

@@ -26,7 +26,7 @@ describe('EventLog', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('holds everything back until it is known when t = 0 is', () => {
+  it('buffers all events until the origin is known', () => {
     log.add(1e9, { type: 'phase', phase: 'set-up' });
     log.flush(50e9);
     assert.deepEqual(lines(), []);
@@ -36,7 +36,7 @@ describe('EventLog', () => {
     log.close(50e9);
   });
 
-  it('moves the moments inside an event as well', () => {
+  it('also converts the timestamp fields of an event', () => {
     log.startAt(10e9);
     log.add(12e9, { type: 'signal', signal: 'u.ok', value: false, since: 11e9 });
     log.add(13e9, {
@@ -54,7 +54,7 @@ describe('EventLog', () => {
     ]);
   });
 
-  it('puts events that arrive late into order, and equal times in order of arrival', () => {
+  it('sorts late events by time, and keeps the arrival order for equal times', () => {
     log.startAt(0);
     log.add(3e9, { type: 'ready' });
     log.add(2e9, { type: 'phase', phase: 'timeline' });
@@ -70,7 +70,7 @@ describe('EventLog', () => {
     );
   });
 
-  it('keeps the last half second back, so that a late report still finds its place', () => {
+  it('buffers the last half second for late reports', () => {
     log.startAt(0);
     log.add(9.4e9, { type: 'ready' });
     log.add(9.8e9, { type: 'ready' });
@@ -80,7 +80,7 @@ describe('EventLog', () => {
     assert.equal(lines().length, 2);
   });
 
-  it('gives the digest of the file and tells of each event that it wrote', () => {
+  it('returns the checksum of the file, and reports each written event', () => {
     log.startAt(0);
     log.add(1, { type: 'ready' });
     log.add(2, { type: 'run-ended', reason: 'completed' });
@@ -89,7 +89,7 @@ describe('EventLog', () => {
     assert.deepEqual(written, lines());
   });
 
-  it('a run that never was ready counts back from its end', () => {
+  it('uses the end of the run as the origin if the lab never became ready', () => {
     log.add(5e9, { type: 'phase', phase: 'set-up' });
     log.close(30e9);
     assert.equal(lines()[0]?.t, -25e9);

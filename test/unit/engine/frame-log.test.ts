@@ -19,7 +19,7 @@ describe('FrameLog', () => {
     events.length = 0;
   });
 
-  it('writes a hundred a second at each end, and then says how many more there were', () => {
+  it('logs 100 frames per second at each link end, and counts the rest', () => {
     const log = new FrameLog({ add } as unknown as EventLog);
     for (let k = 0; k < 250; k++) log.add(frame(5e9 + k * 1e6));
     for (let k = 0; k < 90; k++) log.add(frame(5e9 + k * 1e6, 'out'));
@@ -33,7 +33,7 @@ describe('FrameLog', () => {
     }); // prettier-ignore
   });
 
-  it('has room for the hello that comes in a storm of others', () => {
+  it('logs a hello during a storm of another protocol', () => {
     const log = new FrameLog({ add } as unknown as EventLog);
     for (let k = 0; k < 250; k++) log.add(frame(5e9 + k * 1e6));
     const body = { protocol: 'bpdu', bpduType: 'tcn' } as const;
@@ -41,7 +41,7 @@ describe('FrameLog', () => {
     assert.equal(count('frame'), 101);
   });
 
-  it('says at the end what is left to be said, once', () => {
+  it('logs the remaining count once when it is closed', () => {
     const log = new FrameLog({ add } as unknown as EventLog);
     for (let k = 0; k < 101; k++) log.add(frame(5e9));
     log.close(9e9);

@@ -24,7 +24,7 @@ const lab = {
   }),
 } as unknown as StartedLab;
 
-describe('engine/lab-server', () => {
+describe('serveLab', () => {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
   const socketPath = join(directory, 'control.sock');
   let close = (): void => undefined;
@@ -44,7 +44,7 @@ describe('engine/lab-server', () => {
   };
   const error = (message: string): string => `${JSON.stringify({ type: 'error', message })}\n`;
 
-  it('says what went wrong with a request, and the lab goes on', async () => {
+  it('replies with an error to a failed request, and keeps serving', async () => {
     assert.equal(await ask('{"type":"list"}'), error('r1 is gone'));
     const exec = { type: 'exec', node: 'r1', argv: ['true'], terminal: false };
     assert.equal(await ask(JSON.stringify(exec)), error('r1 has no processes'));
@@ -52,7 +52,7 @@ describe('engine/lab-server', () => {
     assert.equal(await ask('{"type":"list"}'), error('r1 is gone'));
   });
 
-  it('answers when a command has ended, with all that it said; what it left in the background goes on', async () => {
+  it('returns the complete output when a command exits, and leaves its background process running', async () => {
     // it writes on, to nobody, and must not die of that
     const script = `while sleep 0.01; do echo more || exit; done & seq 1 50000; echo $! >&2; exit 3`;
     const exec = { type: 'exec', node: 'r2', argv: ['sh', '-c', script], terminal: false };

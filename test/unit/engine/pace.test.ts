@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Pace } from '../../../src/engine/pace.ts';
 
-describe('Pace', () => {
+describe('PaceMonitor', () => {
   let clock;
   let told;
   let pace;
@@ -24,7 +24,7 @@ describe('Pace', () => {
   });
   afterEach(() => pace.end());
 
-  it('says for how long the engine got no time, and until when', () => {
+  it('reports the length and the end of a stall', () => {
     pace.startAt(5e9);
     pass(100);
     pass(8100);
@@ -32,7 +32,7 @@ describe('Pace', () => {
     assert.deepEqual(told, [{ type: 'stood-still', labMs: 8200, ms: 8000 }]);
   });
 
-  it('does not blame the machine for what the engine computed', () => {
+  it("does not count the engine's CPU time as a stall", () => {
     pace.startAt(5e9);
     pass(900, 850);
     assert.deepEqual(told, []);
@@ -48,7 +48,7 @@ describe('Pace', () => {
     assert.deepEqual(told, [{ type: 'late', count: 3, maxMs: 30 }]);
   });
 
-  it('has a last word though nothing was late', () => {
+  it('sends a final report even if nothing was late', () => {
     pace.startAt(5e9);
     pace.end();
     assert.deepEqual(told, [{ type: 'late', count: 0, maxMs: 0 }]);

@@ -17,8 +17,8 @@ function planned(): ReturnType<typeof plannedInNodes> {
   return plannedInNodes({ plan: { steps } as unknown as Plan });
 }
 
-describe('what the steps of a run will do in its nodes', () => {
-  it('is clocks of daemons, of every node that a signal may name', () => {
+describe('getFaultEnvironment', () => {
+  it('sets the clock-skew environment in every node that a live target may select', () => {
     const { environmentOf } = planned();
     assert.notDeepEqual(environmentOf('r3', 'bgpd'), {});
     assert.deepEqual([environmentOf('r3', 'zebra'), environmentOf('r1', 'bgpd')], [{}, {}]);

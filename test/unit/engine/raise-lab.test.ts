@@ -6,8 +6,8 @@ import type { Outer } from '../../../src/engine/outer.ts';
 import { UndoJournal } from '../../../src/undo/journal.ts';
 import type { Room } from '../../../src/wire/room.ts';
 
-describe('the end of a lab', () => {
-  it('removes what would outlive it, though it does not stop and its room does not close', async () => {
+describe('tearDownLab', () => {
+  it("undoes the lab's journal even if the lab and the link namespace fail to stop", async () => {
     const undone: string[] = [];
     const journal = new UndoJournal({ write: () => undefined, close: () => undefined }, (act) => {
       undone.push(act.do);

@@ -40,14 +40,14 @@ describe('repeat', () => {
     return calls;
   }
 
-  it('calls once a period, also where timers are early', async () => {
+  it('calls once per period, even if timers fire early', async () => {
     for (const aheadMs of [0, 0.4, -0.4]) {
       const calls = await callsMs(aheadMs);
       assert.equal(calls.length, 10, `${aheadMs} ms: ${calls.join(' ')}`);
     }
   });
 
-  it('leaves out what a slow body missed', async () => {
+  it('skips the periods that a slow call missed', async () => {
     assert.deepEqual(await callsMs(0, 250), [100, 400, 700, 1000]);
   });
 });

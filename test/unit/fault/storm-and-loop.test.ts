@@ -27,7 +27,7 @@ const refusal = (found: InLab<unknown> | Refusal): string =>
   'message' in found ? found.message : 'not refused';
 
 describe('storms and loops', () => {
-  it('are refused where frames could go round on fast links, and nowhere else', () => {
+  it('rejects a fault only if frames could loop on a fast link', () => {
     const storm = { rate: '100/s' };
     assert.equal(refusal(inLab('storm', storm, ring)), 'not refused');
     assert.equal(refusal(inLab('storm', storm, faster(ring, 'h1~sw1'))), 'not refused');
@@ -42,7 +42,7 @@ describe('storms and loops', () => {
     );
   });
 
-  it('a cable: what one port sends the other hears, both ways', () => {
+  it('joins two ports in both directions', () => {
     const tree = labOf(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
     const found = inLab('loop', { join: ['sw1:eth1', 'sw2:eth2'] }, tree);
     assert.ok('params' in found);
@@ -55,7 +55,7 @@ describe('storms and loops', () => {
     ]); // prettier-ignore
   });
 
-  it('a deaf port: the BPDUs toward it vanish, nothing else', () => {
+  it('drops only the BPDUs toward a deaf port', () => {
     const found = inLab('loop', { deaf: 'sw3:eth1' }, ring);
     assert.ok('params' in found);
     const loop = faultKinds['loop'];
@@ -66,7 +66,7 @@ describe('storms and loops', () => {
     ); // prettier-ignore
   });
 
-  it('ports that make no sense are refused', () => {
+  it('rejects invalid ports', () => {
     const of = (join: string[]): string => refusal(inLab('loop', { join }, ring));
     assert.equal(of(['sw1:eth2', 'sw2:eth1']), 'sw1:eth2 and sw2:eth1 are already connected by link sw1~sw2'); // prettier-ignore
     assert.equal(of(['h1:eth1', 'sw2:eth1']), 'h1 is not a switch, so it does not forward frames');
@@ -74,7 +74,7 @@ describe('storms and loops', () => {
     assert.equal(refusal(inLab('mac-flapping', { of: 'h1:eth2' }, ring)), "'h1:eth2' is neither a link endpoint nor a MAC address"); // prettier-ignore
   });
 
-  it('an endpoint becomes its MAC address', () => {
+  it('resolves an endpoint to its MAC address', () => {
     const found = inLab('mac-flapping', { of: 'h1:eth1' }, ring);
     assert.deepEqual('params' in found && found.params, {
       of: '02:00:00:00:00:01',
@@ -82,7 +82,7 @@ describe('storms and loops', () => {
     });
   });
 
-  it('a storm that would last longer than it may is refused, and told what to write', () => {
+  it('rejects a storm that exceeds its time limit, and suggests the fix', () => {
     const storm = faultKinds['storm'];
     assert.ok(storm);
     const text = changed(

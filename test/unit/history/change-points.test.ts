@@ -5,8 +5,8 @@ import { noises } from './noises.ts';
 
 const series = (length, next) => Array.from({ length }, next);
 
-describe('change points', () => {
-  it('are not in a constant series, nor in none', () => {
+describe('findChangePoints', () => {
+  it('finds none in a constant or empty series', () => {
     fc.assert(
       fc.property(fc.double({ noNaN: true }), fc.nat(60), (value, length) => {
         assert.deepEqual(changePoints(series(length, () => value)), []);
@@ -15,7 +15,7 @@ describe('change points', () => {
     );
   });
 
-  it('are where levels begin that are held to the digit, however far apart', () => {
+  it('finds the start of each level that repeats exactly, regardless of the step size', () => {
     const levels = fc.array(fc.tuple(fc.integer(), fc.integer({ min: 3, max: 9 })), {
       minLength: 1,
       maxLength: 5,
@@ -33,7 +33,7 @@ describe('change points', () => {
     );
   });
 
-  it('are found in noise, at most a night off', () => {
+  it('finds changes in noise to within one batch', () => {
     const { normal } = noises(3);
     const values = [0, 9, 3].flatMap((level) => series(15, () => level + normal()));
     const found = changePoints(values);
@@ -41,20 +41,20 @@ describe('change points', () => {
     assert.ok(Math.abs(found[0] - 15) <= 1 && Math.abs(found[1] - 30) <= 1, String(found));
   });
 
-  it('are found in ten nights', () => {
+  it('finds a change in a series of ten batches', () => {
     const { normal } = noises(7);
     const found = series(20, () => changePoints([0, 0, 0, 0, 0, 0, 9, 9, 9, 9].map((level) => level + normal()))); // prettier-ignore
     const right = found.filter((cuts) => cuts.length === 1 && cuts[0] === 6);
     assert.ok(right.length >= 18, JSON.stringify(found));
   });
 
-  it('are found around a stretch between two equal levels', () => {
+  it('finds both ends of a segment between two equal levels', () => {
     const { normal } = noises(4);
     const values = [0, 9, 0].flatMap((level) => series(10, () => level + normal()));
     assert.deepEqual(changePoints(values), [10, 20]);
   });
 
-  it('are not made by one wild night, nor hidden by it', () => {
+  it('ignores a single outlier, and finds a change despite it', () => {
     const { normal } = noises(5);
     const quiet = series(20, normal);
     assert.deepEqual(changePoints([...quiet, 1e6, ...quiet]), []);
@@ -62,7 +62,7 @@ describe('change points', () => {
     assert.deepEqual(changePoints([...quiet.slice(0, 5), 1e6, ...quiet.slice(6), ...moved]), [20]);
   });
 
-  it('are in one of 30 series of mere noise at most', () => {
+  it('reports a change in at most one of 30 series of pure noise', () => {
     for (const [name, next] of Object.entries(noises(6))) {
       for (const length of [6, 12, 30]) {
         const all = series(300, () => changePoints(series(length, next)));
@@ -73,7 +73,7 @@ describe('change points', () => {
     }
   });
 
-  it('turn with the series', () => {
+  it('gives mirrored results for a reversed series', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 14 }), (values) => {
         const held = changePoints(values.flatMap((value) => [value, value, value]));

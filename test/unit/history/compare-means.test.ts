@@ -9,10 +9,10 @@ const near = (value, expected, by) => {
   assert.ok(Math.abs(value - expected) <= by, `${String(value)}, not ${String(expected)}`);
 };
 
-describe('two means', () => {
+describe('compareMeans', () => {
   // scipy 1.17: permutation_test(alternative='two-sided', n_resamples=inf) of the difference of means; the interval is
   // where it does not reject at 5 %, tried in steps of 0.02
-  it('are as far apart as scipy says', () => {
+  it('matches scipy', () => {
     const from = [1.2, 1.9, 0.7, 2.4, 1.1, 1.6, 0.9, 2.2];
     const found = compareMeans(from, [2.1, 3, 1.8, 2.9, 2.6, 3.4, 1.7]);
     near(found.difference, 1, 1e-12);
@@ -23,7 +23,7 @@ describe('two means', () => {
     near(ties.chance, 0.1192, 0.03);
   });
 
-  it('say the same from the other side', () => {
+  it('is symmetric', () => {
     const values = fc.array(fc.nat(9), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(values, values, (from, to) => {
@@ -38,14 +38,14 @@ describe('two means', () => {
     );
   });
 
-  it('are the same where nothing differs, and nothing is known of one value a side', () => {
+  it('finds no difference between equal samples, and gives an infinite interval for single values', () => {
     const ones = Array.from({ length: 10 }, () => 1);
     assert.deepEqual(compareMeans(ones, ones), { difference: 0, low: 0, high: 0, chance: 1 });
     const single = { difference: 1, low: -Infinity, high: Infinity, chance: 1 };
     assert.deepEqual(compareMeans([1], [2]), single);
   });
 
-  it('are apart by chance as often as promised, and their interval holds the truth', () => {
+  it('keeps its false positive rate and its interval coverage', () => {
     const { normal, count } = noises(8);
     const series = (length, next) => Array.from({ length }, next);
     const [rounds, sizes] = [150, [8, 12]];
@@ -67,7 +67,7 @@ describe('two means', () => {
   });
 
   // scipy 1.17: twice the smaller tail of hypergeom
-  it('have exact p-values for rare failures', () => {
+  it('gives exact p-values for rare failures', () => {
     const failures = (count, runs) => Array.from({ length: runs }, (_, i) => Number(i < count));
     for (const [before, after, expected] of [
       [[14, 1400], [7, 100], 0.00050912],
@@ -79,13 +79,13 @@ describe('two means', () => {
     }
   });
 
-  it('do not mistake the absence of rare wild runs for a change', () => {
+  it('does not mistake the absence of rare outliers for a change', () => {
     const { normal } = noises(3);
     const before = Array.from({ length: 1400 }, (_, i) => normal() + (i % 50 === 0 ? 500 : 0));
     assert.ok(compareMeans(before, Array.from({ length: 100 }, normal)).chance > 0.05);
   });
 
-  it('have an upper bound that is never below the exact p-value', () => {
+  it('has an upper bound that is never below the exact p-value', () => {
     const sample = fc.array(fc.nat(1), { minLength: 1, maxLength: 30 });
     const property = fc.property(sample, sample, (from, to) => {
       assert.ok(chernoffBound(from, to) >= compareMeans(from, to).chance - 1e-9);
@@ -93,7 +93,7 @@ describe('two means', () => {
     fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
-  it('of many normal values agree with the normal distribution', () => {
+  it('agrees with the normal distribution for large normal samples', () => {
     const { normal } = noises(9);
     const from = Array.from({ length: 5000 }, normal);
     const moved = compareMeans(
@@ -107,16 +107,16 @@ describe('two means', () => {
     assert.deepEqual(compareMeans(zeros, zeros), { difference: 0, low: 0, high: 0, chance: 1 });
   });
 
-  it('have a least chance by how many values there are', () => {
+  it('has a minimum p-value that depends on the sample sizes', () => {
     near(smallestPValue(3, 3), 0.1, 1e-12);
     near(smallestPValue(10, 10), 2 / 184756, 1e-12);
     assert.equal(smallestPValue(1, 1), 1);
   });
 });
 
-describe('many tests', () => {
+describe('benjaminiHochberg', () => {
   // scipy 1.17: false_discovery_control(chances) <= 0.05
-  it('find what scipy finds', () => {
+  it('matches scipy', () => {
     const chances = [0.01, 0.001, 0.2, 0.03, 0.025, 0.9, 0.04, 0.5];
     assert.deepEqual([...fewFalse(chances, 0.05)], [1, 0]);
     assert.deepEqual([...fewFalse([], 0.05)], []);

@@ -10,11 +10,11 @@ const only = ({ scenarios }) => {
   return scenarios[0];
 };
 
-describe('runs compared', () => {
+describe('compareRuns', () => {
   const { normal } = noises(11);
   const usual = () => 10 + normal();
 
-  it('say what moved more than chance, and by how much', () => {
+  it('reports a significant change and its size', () => {
     const [measure] = only(
       compare(
         madeNight('a', 10, usual),
@@ -25,7 +25,7 @@ describe('runs compared', () => {
     assert.ok(measure.difference.low > 1.5 && measure.difference.high < 6.5);
   });
 
-  it('tell what surely stayed from what may have moved', () => {
+  it('distinguishes an unchanged measure from one that may have changed', () => {
     const calm = () => 10 + normal() / 10;
     assert.equal(
       only(compare(madeNight('a', 10, calm), madeNight('b', 10, calm))).measures[0].judged,
@@ -38,7 +38,7 @@ describe('runs compared', () => {
     );
   });
 
-  it('of one run a side say what differs, and that chance is not known', () => {
+  it('shows the difference between single runs, and says that more runs are needed', () => {
     const comparison = compare(
       madeNight('a', 1, () => 1),
       madeNight('b', 1, () => 9),
@@ -49,7 +49,7 @@ describe('runs compared', () => {
     assert.match(text, /outage +1 s +9 s +\+8 s/);
   });
 
-  it('take runs that repeat to the last byte for one run', () => {
+  it('counts identical runs as one sample', () => {
     const night = madeNight('a', 3, usual);
     const again = compare(night, night);
     assert.equal(only(again).measures[0].judged, 'steady');
@@ -59,7 +59,7 @@ describe('runs compared', () => {
     assert.equal(only(compare(nights, madeNight('b', 10, usual))).measures[0].before.length, 3);
   });
 
-  it('count what proves nothing as unknown, never as zero', () => {
+  it('treats inconclusive runs as unknown, never as zero', () => {
     const spoiled = madeNight('b', 10, () => null, { isAsAsked: false, outcome: 'inconclusive' });
     const one = only(compare(madeNight('a', 10, usual), spoiled));
     assert.equal(one.after.proofs, 0);
@@ -69,7 +69,7 @@ describe('runs compared', () => {
     assert.deepEqual([after, judged], [{ held: 0, failed: 0, known: 0 }, 'unknown']);
   });
 
-  it('count a failure of a run that ended early, and not what held until then', () => {
+  it('counts the failed checks of a run that ended early, but not its passed checks', () => {
     const checks = [
       { name: 'holds', outcome: 'fail' },
       { name: 'too', outcome: 'pass' },
@@ -79,7 +79,7 @@ describe('runs compared', () => {
     assert.deepEqual([holds.after.failed, too.after.held], [1, 0]);
   });
 
-  it('compare what is no number by how often it was what', () => {
+  it('compares non-numeric values by their frequency', () => {
     const [leader] = only(
       compare(
         madeNight('a', 10, () => 'fw-a'),
@@ -90,7 +90,7 @@ describe('runs compared', () => {
     assert.equal(leader.difference.difference, -1);
   });
 
-  it('find nothing in nothing but noise, however many measures there are', () => {
+  it('finds no change in pure noise, even with many measures', () => {
     const rounds = 40;
     let alarms = 0;
     for (let round = 0; round < rounds; round++) {
@@ -107,7 +107,7 @@ describe('runs compared', () => {
     assert.ok(alarms <= 3, `${alarms} of ${rounds}`);
   });
 
-  it('name scenarios of one side only', () => {
+  it('lists the scenarios that are on one side only', () => {
     const { onlyBefore, onlyAfter, scenarios } = compare(
       [madeRun({ scenario: 'old' })],
       [madeRun({ scenario: 'old', variant: ['loss=10%'] })],
@@ -117,7 +117,7 @@ describe('runs compared', () => {
     assert.deepEqual(onlyAfter, [{ scenario: 'old', variant: ['loss=10%'] }]);
   });
 
-  it('fit 80 columns, and show nothing that moves a cursor', () => {
+  it('prints within 80 columns and without escape sequences', () => {
     const name = 'blackout-of-users-b[flapping]';
     const night = (label, level) =>
       madeNight(label, 10, () => null).map((run) => ({

@@ -148,7 +148,7 @@ describe('the gate on generated histories', () => {
     });
   }
 
-  it('passes when the newest night repeats the previous one', () => {
+  it('passes when the newest batch repeats the previous one', () => {
     const property = fc.property(histories, (history) => {
       const gate = gateAfter({ ...history, baseline: 'previous' }, (runs) => runs);
       assert.equal(gate.outcome, 'nothing-worse', JSON.stringify(gate));

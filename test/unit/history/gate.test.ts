@@ -20,12 +20,12 @@ describe('the gate', () => {
   const at = (level) => (seed) => level + Math.sin(seed);
   const good = madeNight('a', 10, at(10));
 
-  it('is open when nothing is worse', () => {
+  it('passes when nothing is worse', () => {
     assert.equal(gate(good, madeNight('b', 10, at(10))).outcome, 'nothing-worse');
     assert.equal(gate(good, madeNight('b', 10, at(4))).outcome, 'nothing-worse');
   });
 
-  it('is shut by a measure that got worse, whichever way that is', () => {
+  it('fails when a measure gets worse in its declared direction', () => {
     const found = gate(good, madeNight('b', 10, at(16)));
     assert.equal(found.outcome, 'worse');
     assert.match(gateText(found), /flaky-wan: outage\n {4}\S+ s → \S+ s \(\+/);
@@ -37,7 +37,7 @@ describe('the gate', () => {
     assert.equal(gate(old, high).outcome, 'nothing-worse');
   });
 
-  it('does not mind a move within the tolerance, however sure', () => {
+  it('accepts a significant change within the tolerance', () => {
     const exact = (level) => (seed) => level + seed / 1000;
     assert.equal(
       gate(madeNight('a', 10, exact(10)), madeNight('b', 10, exact(10.5))).outcome,
@@ -49,7 +49,7 @@ describe('the gate', () => {
     );
   });
 
-  it('does not know what is worse of a figure of which nobody says it', () => {
+  it('is unknown when a measure without a declared direction changes', () => {
     const nights = (better) =>
       [10, 16].map((level, i) => madeNight(`n${i}`, 10, at(level), { better }));
     const found = gate(...nights(null));
@@ -58,7 +58,7 @@ describe('the gate', () => {
     assert.equal(gate(...nights('neither')).outcome, 'nothing-worse');
   });
 
-  it('is shut by a check that held in all runs, and fails in one', () => {
+  it('fails when a check that always passed fails in one run', () => {
     const failed = madeNight('b', 10, at(10));
     failed[3] = { ...failed[3], outcome: 'fail', checks: holds('fail') };
     const { outcome, worse } = gate(good, failed);
@@ -70,7 +70,7 @@ describe('the gate', () => {
     assert.equal(gate(good, known).outcome, 'nothing-worse');
   });
 
-  it('is shut by what is left behind on the machine', () => {
+  it('fails when the cleanup fails', () => {
     const dirty = madeNight('b', 10, at(10)).with(0, madeRun({ night: 'b', outcome: 'not-clean' }));
     assert.equal(gate(good, dirty).worse[0].what, 'nothing is left behind on the machine');
     assert.match(gate(good, dirty).worse[0].why, /failed in 1 of 10 runs/);
@@ -106,7 +106,7 @@ describe('the gate', () => {
     assert.equal(gate(before, night('b', 100, 1)).outcome, 'nothing-worse');
   });
 
-  it('fails when a fixed failure comes back with the same digests', () => {
+  it('fails when a fixed failure comes back with the same checksums', () => {
     const bad = failingIn(
       2,
       madeNight('bad', 2, () => 1),
@@ -157,7 +157,7 @@ describe('the gate', () => {
     assert.equal(gate(good, good).outcome, 'nothing-worse');
   });
 
-  it('orders no change, a convergence time and no convergence', () => {
+  it('ranks no change above a convergence time, and that above no convergence', () => {
     const night = (name, status) =>
       madeNight(name, 4, () => (status ? { value: null, status } : 2));
     const ordered = [night('a', 'no-change'), night('b'), night('c', 'not-converged')];

@@ -14,42 +14,42 @@ import { madeHistory } from './made-history.ts';
 const made = madeHistory();
 const entry = made.runs[0];
 
-describe('nights', () => {
+describe('batches', () => {
   const run = (scenario, invokedAt, seed = 1) => {
     return { ...entry, scenario, seed, invokedAt, startedAt: invokedAt, wallMs: 60_000 };
   };
   const ofScenarios = (runs) => nightsOf(runs).map(({ commands }) => commands.length);
 
-  it('are commands, or several that shared the scenarios out', () => {
+  it('join commands that divided the scenarios among them', () => {
     const matrix = [run('a', '2026-12-01T01:00:00Z'), run('b', '2026-12-01T01:05:00Z')];
     assert.deepEqual(ofScenarios(matrix), [2]);
     assert.deepEqual(ofScenarios([...matrix, run('c', '2026-12-01T09:00:00Z')]), [2, 1]);
   });
 
-  it('are others where a scenario runs again', () => {
+  it('are separate when a scenario runs again with the same seed', () => {
     const again = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z')];
     assert.deepEqual(ofScenarios(again), [1, 1]);
     assert.deepEqual(ofScenarios([again[0], { ...again[1], seed: 2 }]), [2]);
   });
 });
 
-describe('what changed between two runs', () => {
+describe('input changes between two runs', () => {
   const { madeOf } = entry;
 
-  it('is said by name, with versions where there are some', () => {
+  it('are listed by name, with versions where available', () => {
     const after = { ...madeOf, lab: 'other', keepalived: '2.2.9' };
     const { changes, unknown } = whatChanged(madeOf, after);
     assert.deepEqual(changes.map(changeText), ['lab file', 'keepalived 2.2.7 → 2.2.9']);
     assert.deepEqual(unknown, []);
   });
 
-  it('is not known where one of both does not say: that is never the same', () => {
+  it('are unknown, never equal, if one run did not record the input', () => {
     const { scenario: _, ...older } = madeOf;
     assert.deepEqual(whatChanged(older, madeOf).unknown, ['scenario']);
     assert.deepEqual(whatChanged(older, older).unknown, ['scenario']);
   });
 
-  it('knows a daemon that is new from one that was not said', () => {
+  it('distinguish an added daemon from unrecorded daemon versions', () => {
     const { frr, ...without } = madeOf;
     assert.deepEqual(whatChanged(without, madeOf).changes.map(changeText), [`frr ${frr} (added)`]);
     const { keepalived: _, ...none } = without;
@@ -58,16 +58,16 @@ describe('what changed between two runs', () => {
   });
 });
 
-describe('a run that should have repeated another', () => {
+describe('findUnrepeatableRuns', () => {
   const first = { ...entry, id: '1', digest: 'a' };
   const found = (run) => unrepeatable([first, run]).get(run)?.id;
 
-  it('and has another digest is a fault of chaos', () => {
+  it('finds a run with the same inputs and a different checksum', () => {
     assert.equal(found({ ...first, digest: 'b' }), '1');
     assert.equal(found({ ...first }), undefined);
   });
 
-  it('is none where anything else is another, or not known', () => {
+  it('ignores runs whose inputs differ or are unknown', () => {
     const other = { ...first, digest: 'b' };
     for (const change of [
       { plan: 'another seed' },
@@ -82,13 +82,13 @@ describe('a run that should have repeated another', () => {
   });
 });
 
-describe('the page of all runs', () => {
+describe('the dashboard', () => {
   const packed = packHistory(made);
   const runs = unpackRuns(packed);
   const board = boardOf(runs, packed);
   const last = packed.nights.length - 1;
 
-  it('has every run, with its figures, night and link', () => {
+  it('contains every run with its values, batch and link', () => {
     assert.equal(runs.length, made.runs.length);
     assert.equal(packed.nights.length, 14);
     for (const [i, run] of runs.entries()) {
@@ -100,7 +100,7 @@ describe('the page of all runs', () => {
     }
   });
 
-  it('says what is new, what still fails, what was fixed and of what nothing can be said', () => {
+  it('classifies rows as new failures, still failing, fixed or unknown', () => {
     const news = [...board].map(([row, cells]) => {
       const { kind, since } = newsOf(cells, last);
       return [packed.rows[row].scenario, kind, last - since];
@@ -117,7 +117,7 @@ describe('the page of all runs', () => {
     });
   });
 
-  it('never takes a night without a result for a pass', () => {
+  it('never treats a batch without a result as a pass', () => {
     const cells = (...states) => states.map((state, night) => ({ row: 0, night, state }));
     assert.equal(newsOf(cells('fail', 'unfinished'), 1).kind, 'unknown');
     const still = newsOf(cells('pass', 'fail', 'not-run', 'fail'), 3);
@@ -126,7 +126,7 @@ describe('the page of all runs', () => {
     assert.equal(newsOf(cells('pass'), 1), undefined);
   });
 
-  it('marks where a figure took another level, and what was new then', () => {
+  it('marks a step change, and the inputs that changed with it', () => {
     const row = packed.rows.findIndex(({ scenario }) => scenario === 'flaky-wan');
     const deaf = packed.rows[row].measures.findIndex(({ name }) => name === 'dual-master[deaf]');
     const points = trendOf(runs.filter((run) => run.row === row), deaf); // prettier-ignore
@@ -140,7 +140,7 @@ describe('the page of all runs', () => {
     ]);
   });
 
-  it('has runs with other parameters, and control runs, in rows of their own', () => {
+  it('gives each parameter combination and each control run a separate row', () => {
     const { report } = renderReports(flakyWanRun(1));
     const control = runEntry({ ...report, run: { ...report.run, noFaults: true } }, 'c', null);
     const swept = { ...control, variant: ['loss=30%'] };
@@ -148,7 +148,7 @@ describe('the page of all runs', () => {
     assert.deepEqual(rows.map(({ variant }) => variant), [[], ['--no-faults'], ['loss=30%']]); // prettier-ignore
   });
 
-  it('forgets what an interrupted loop had not begun, once it has gone on', () => {
+  it('drops the unstarted runs of an interrupted batch once they have run', () => {
     const { scenario, variant, seed, invokedAt } = entry;
     const stopped = { scenario, variant, seed, invokedAt, reason: 'not started: interrupted' };
     const never = { ...stopped, seed: 99 };
@@ -156,13 +156,13 @@ describe('the page of all runs', () => {
     assert.equal(notRun.length, 1);
   });
 
-  it('links to directories of any name', () => {
+  it('encodes special characters in links to directories', () => {
     assert.equal(linkTo('a b/50%?#', 'report.html'), 'a%20b/50%25%3F%23/report.html');
     assert.equal(linkTo('\ud800', 'x'), '%EF%BF%BD/x');
     assert.equal(linkTo('', 'report.html'), 'report.html');
   });
 
-  it("keeps users' texts text", () => {
+  it('escapes user-supplied text', () => {
     const evil = '</script><script>alert(1)</script>"\u001b[31m';
     const run = {
       ...entry,
@@ -177,7 +177,7 @@ describe('the page of all runs', () => {
     assert.doesNotMatch(html, /alert\(1\)<\/script>"|\u001b|<b>/u);
   });
 
-  it('has nothing to say of no runs', () => {
+  it('renders without any runs', () => {
     assert.match(indexHtml({ runs: [] }, { script: '', style: '' }), /0 runs/);
   });
 });

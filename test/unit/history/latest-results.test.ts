@@ -46,7 +46,7 @@ describe('latest results', () => {
     }
   });
 
-  it('separates parameter combinations and control runs, whatever the order of the parameters', () => {
+  it('separates parameter combinations and control runs, regardless of the order of the parameters', () => {
     const failed = run(1, 'a', 'fail', { variant: ['x=1', 'y=2'] });
     const after = (variant) => latest([failed, run(2, 'a', 'pass', { variant })]);
     assert.deepEqual(after(['x=1']), ['d1-a-1 fail', 'd2-a-1 pass']);

@@ -19,7 +19,7 @@ function parsed(text) {
   for (const line of text.split('\n').slice(0, -2)) {
     const [, kind, name, value] = META.exec(line) ?? [];
     if (kind === 'TYPE') {
-      assert.ok(!families.has(name), `${name} comes twice`);
+      assert.ok(!families.has(name), `${name} appears twice`);
       assert.equal(value, 'gauge');
       families.add((family = name));
     } else if (kind !== undefined) {
@@ -29,7 +29,7 @@ function parsed(text) {
       const [, of, labels = '', number] = SAMPLE.exec(line) ?? assert.fail(line);
       assert.equal(of, family);
       const key = `${of}{${labels}}`;
-      assert.ok(!samples.has(key), `${key} comes twice`);
+      assert.ok(!samples.has(key), `${key} appears twice`);
       samples.set(key, Number(number));
     }
   }
@@ -37,7 +37,7 @@ function parsed(text) {
 }
 
 describe('OpenMetrics', () => {
-  it('has the figures of the last night, in base units', () => {
+  it('reports the values of the latest batch in base units', () => {
     const [monday, tuesday] = ['2026-12-20', '2026-12-21'].map((day, i) => {
       const at = `${day}T02:00:00.000Z`;
       return madeNight(day, 4, (seed) => seed + 10 * i, { invokedAt: at, startedAt: at });
@@ -86,7 +86,7 @@ describe('OpenMetrics', () => {
     assert.ok(![...samples.keys()].some((key) => key.startsWith('chaos_measure')));
   });
 
-  it('keeps names and values apart, whatever is in a name', () => {
+  it('escapes special characters in label values', () => {
     const name = 'a "quoted"\\ one\n# EOF{x="1"} 5';
     const measures = [
       { name, unit: '%', value: 5 },
@@ -108,7 +108,7 @@ describe('OpenMetrics', () => {
     assert.ok(!samples.some(([key]) => key.includes('leader')));
   });
 
-  it('has as many series in a hundred nights as in one', () => {
+  it('has the same series after a hundred batches as after one', () => {
     const nights = Array.from({ length: 100 }, (_, i) => {
       const at = new Date(Date.UTC(2026, 0, i + 1)).toISOString();
       return madeNight(`n${i}`, 3, (seed) => seed, { invokedAt: at, startedAt: at });
@@ -119,7 +119,7 @@ describe('OpenMetrics', () => {
     assert.deepEqual([...all.keys()], [...one.keys()]);
   });
 
-  it('of nothing is an end', () => {
+  it('contains only the EOF marker if there are no runs', () => {
     assert.equal(parsed(openMetrics({ runs: [] })).size, 0);
   });
 });

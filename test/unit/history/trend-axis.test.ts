@@ -12,7 +12,7 @@ describe('the y axis of a trend', () => {
     assert.deepEqual(axisTicks(0, 0), [0]);
   });
 
-  it('includes all values with two to four different labels', () => {
+  it('covers all values with two to four distinct labels', () => {
     for (const min of [0, 0.0004, 0.39, 1, 42, 181, 1430]) {
       for (const max of [1e-3, 0.1, 7, 900].map((range) => min + range)) {
         const ticks = axisTicks(min, max);

@@ -10,10 +10,10 @@ const failing = (code) => () => {
   throw Object.assign(new Error(code), { code });
 };
 
-describe('what is not there', () => {
+describe('missing files and processes', () => {
   const directory = scratch();
 
-  it('is told from what cannot be known', () => {
+  it('returns the fallback only for errors that mean missing or inaccessible', () => {
     for (const code of ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM']) {
       assert.equal(ifThere('nothing', failing(code)), 'nothing');
     }
@@ -22,7 +22,7 @@ describe('what is not there', () => {
     }
   });
 
-  it('is asked of files and directories, and not of links in a circle', () => {
+  it('checks whether a path exists, and throws for a symlink loop', () => {
     const at = (name) => join(directory.path(), name);
     writeFileSync(at('file'), '');
     mkdirSync(at('directory'));
@@ -35,7 +35,7 @@ describe('what is not there', () => {
     assert.throws(() => exists(at('loop')), { code: 'ELOOP' });
   });
 
-  it('is never a process, a directory or a lab, because no more files can be opened', () => {
+  it('does not treat a process or directory as missing when descriptors run out', () => {
     const source = (name) => pathToFileURL(join(import.meta.dirname, '../../../src', name)).href;
     // a limit below the three files that are always open: what other threads of node close meanwhile frees nothing
     const program = `

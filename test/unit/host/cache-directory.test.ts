@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { cacheOf, ownCache, SHARED_CACHE } from '../../../src/host/cache-directory.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('the cache of a user', () => {
+describe('the cache directory', () => {
   const base = scratch();
   const isRoot = process.getuid?.() === 0;
 
-  it('is where XDG_CACHE_HOME says, if that is a path', () => {
+  it('uses XDG_CACHE_HOME if it is an absolute path', () => {
     const given = join(base.path(), 'not', 'yet');
     assert.equal(cacheOf({ XDG_CACHE_HOME: given }), join(given, 'chaos'));
     const otherwise = isRoot ? SHARED_CACHE : join(homedir(), '.cache', 'chaos');
@@ -17,7 +17,7 @@ describe('the cache of a user', () => {
     assert.equal(cacheOf({}), otherwise);
   });
 
-  it('is not that of another user, who could change what root runs', function () {
+  it("ignores another user's directory when running as root", function () {
     if (!isRoot) this.skip();
     const home = join(base.path(), 'ann');
     mkdirSync(home);

@@ -79,9 +79,9 @@ function tagged(frame: Buffer, ...types: readonly number[]): Buffer {
   return Buffer.concat([frame.subarray(0, 12), ...tags, frame.subarray(12)]);
 }
 
-describe('the filter of the capture', () => {
+describe('the control traffic filter', () => {
   const program = assemble(CONTROL_TRAFFIC);
-  it('does the same whatever VLAN a frame is in, QinQ too', () => {
+  it('gives the same result with VLAN and QinQ tags', () => {
     for (const [name, frame, taken] of FRAMES) {
       for (const tags of [[0x8100], [0x88a8], [0x88a8, 0x8100], [0x8100, 0x8100]]) {
         const found = run(program, tagged(frame, ...tags));
@@ -90,14 +90,14 @@ describe('the filter of the capture', () => {
     }
   });
   for (const [name, frame, taken] of FRAMES) {
-    it(`${taken ? 'takes' : 'leaves'} ${name}`, () => {
+    it(`${taken ? 'accepts' : 'ignores'} ${name}`, () => {
       assert.equal(run(program, frame), taken ? SNAP_BYTES : 0);
     });
   }
 });
 
-describe('assemble', () => {
-  it('turns labels into distances', () => {
+describe('assembleBpf', () => {
+  it('resolves labels to jump offsets', () => {
     const program = assemble([
       { code: BPF.JUMP_EQUAL, k: 7, yes: 'end', no: '' },
       { code: BPF.RETURN, k: 1 },
@@ -107,7 +107,7 @@ describe('assemble', () => {
     assert.equal(program.toString('hex'), '15000100070000000600000001000000' + '0600000002000000');
   });
 
-  it('refuses a label that is unknown or behind', () => {
+  it('rejects a jump to an unknown or earlier label', () => {
     const step = { code: BPF.JUMP_EQUAL, k: 0, yes: 'back' };
     assert.throws(() => assemble([step]), /cannot jump to 'back'/);
     assert.throws(() => assemble([{ label: 'back' }, step]), /cannot jump to 'back'/);

@@ -5,8 +5,8 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { collect, spawnHere } from '../../../src/host/commands.ts';
 import { isAlive, readProcess } from '../../../src/host/processes.ts';
 
-describe('host/commands', () => {
-  it('waits for a command, and not for what it leaves behind with its output', async () => {
+describe('collectCommandResult', () => {
+  it('does not wait for background processes that hold the output open', async () => {
     const argv = ['sh', '-c', 'sleep 1000 & echo $!'];
     const result = await collect(spawn('sh', argv.slice(1)), argv);
     const left = Number(result.stdout);
@@ -16,13 +16,13 @@ describe('host/commands', () => {
     assert.deepEqual(result, { argv, code: 0, signal: null, stdout: `${left}\n`, stderr: '' });
   });
 
-  it('gives all that a command says, and its exit code', async () => {
+  it('returns the complete output and the exit code', async () => {
     const argv = ['sh', '-c', 'seq 1 50000; echo no >&2; exit 3'];
     const { code, stdout, stderr } = await collect(spawn('sh', argv.slice(1)), argv);
     assert.deepEqual([code, stdout.split('\n').length, stderr], [3, 50_001, 'no\n']);
   });
 
-  it('kills a command that nobody wants any more', async () => {
+  it('kills the command when the signal is aborted', async () => {
     const argv = ['sleep', '1000'];
     const { signal } = new AbortController();
     const stopped = AbortSignal.abort();

@@ -22,7 +22,7 @@ function fingerprints(file: Buffer): readonly string[] {
   const found: string[] = [];
   for (let at = 0; at < file.length;) {
     const header = file[at] ?? 0;
-    assert((header & 0xc0) === 0x80, 'packets of the old format');
+    assert((header & 0xc0) === 0x80, 'expected the old packet format');
     const lengthBytes = 1 << (header & 3);
     const length = file.readUIntBE(at + 1, lengthBytes);
     const body = file.subarray(at + 1 + lengthBytes, at + 1 + lengthBytes + length);
@@ -35,10 +35,10 @@ function fingerprints(file: Buffer): readonly string[] {
   return found;
 }
 
-describe("keys of Debian's archive", () => {
+describe('the bundled Debian keyring', () => {
   const directory = scratch();
 
-  it('come with chaos: those that Debian has published', () => {
+  it('contains exactly the keys that Debian has published', () => {
     const keys = join(directory.path(), 'keys');
     makeTrustedKeys(keys);
     const found = fingerprints(readFileSync(join(keys, 'chaos.gpg')));

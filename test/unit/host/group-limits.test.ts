@@ -8,7 +8,7 @@ const V1 = [
   '42 32 0:39 / /sys/fs/cgroup/unified rw,relatime - cgroup2 cgroup2 rw',
 ].join('\n');
 
-describe('groupsAbove', () => {
+describe('cgroupAncestry', () => {
   const cases = [
     ['of version 2', '0::/user.slice/me', V2, ['', '/user.slice', '/user.slice/me'], ''],
     ['of version 1', '4:memory:/a/b\n0::/', V1, ['', '/a', '/a/b'], '/memory'],
@@ -28,6 +28,6 @@ describe('groupsAbove', () => {
       assert.deepEqual(groupsAbove('memory', groups, mounts), paths);
     });
 
-  it('has none where no control group is mounted', () =>
+  it('returns nothing when no cgroup is mounted', () =>
     assert.deepEqual(groupsAbove('pids', '0::/', '1 1 0:1 / / rw - ext4 /dev/vda rw'), []));
 });

@@ -54,7 +54,7 @@ describe('IoUring', () => {
     other.close();
   });
 
-  it('says when a descriptor is readable', () => {
+  it('completes a poll when the descriptor is readable', () => {
     const event = openEventFd();
     ring.poll(event, 7);
     ringEventFd(event);
@@ -64,7 +64,7 @@ describe('IoUring', () => {
     libc.close(event);
   });
 
-  it('runs a chain of waits and sends, and tells another ring of its end', () => {
+  it('runs a chain of waits and sends, then notifies another ring', () => {
     const receive = libc.socket(AF_INET, UDP, 0);
     const address = inet(0);
     libc.bind(receive, address, 16);
@@ -84,10 +84,10 @@ describe('IoUring', () => {
     const told: number[] = [];
     while (told.length === 0) other.wait(({ tag }) => told.push(tag));
     assert.deepEqual(told, [42]);
-    assert.ok(monotonicNs() >= (times.at(-1) ?? 0), 'not before its time');
+    assert.ok(monotonicNs() >= (times.at(-1) ?? 0), 'does not finish early');
     const own: number[] = [];
     ring.take(({ tag }) => own.push(tag));
-    assert.deepEqual(own, [], 'success is not worth a word');
+    assert.deepEqual(own, [], 'successful requests produce no completion');
     const got: string[] = [];
     const buffer = Buffer.alloc(16);
     for (let length; (length = attempt.recv(receive, buffer, 16, 0)) > 0;) {
@@ -98,7 +98,7 @@ describe('IoUring', () => {
     libc.close(receive);
   });
 
-  it('goes on after a send that failed, and says which', () => {
+  it('continues after a failed send and reports its tag', () => {
     const receive = libc.socket(AF_INET, UDP, 0);
     const address = inet(0);
     libc.bind(receive, address, 16);

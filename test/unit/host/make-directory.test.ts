@@ -4,22 +4,22 @@ import { join } from 'node:path';
 import { makeDirectory } from '../../../src/host/make-directory.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('a directory that a user named', () => {
+describe('makeDirectory', () => {
   const base = scratch();
 
-  it('is made with its parents, and may be there already', () => {
+  it('creates missing parents and accepts an existing directory', () => {
     makeDirectory(join(base.path(), 'a/b/c'), 0o700);
     makeDirectory(join(base.path(), 'a/b/c'));
     assert.equal(statSync(join(base.path(), 'a/b/c')).mode & 0o777, 0o700);
   });
 
-  it('may be reached by a symbolic link', () => {
+  it('follows a symbolic link', () => {
     symlinkSync(base.path(), join(base.path(), 'link'));
     makeDirectory(join(base.path(), 'link/a'));
     assert(existsSync(join(base.path(), 'a')));
   });
 
-  it('is refused where a file is in the way', () => {
+  it('fails when a file is in the way', () => {
     writeFileSync(join(base.path(), 'file'), '');
     for (const name of ['file', 'file/a', 'file/a/b']) {
       assert.throws(() => makeDirectory(join(base.path(), name)), {
@@ -29,7 +29,7 @@ describe('a directory that a user named', () => {
     }
   });
 
-  it('is refused where none can be made, and does not try for ever', () => {
+  it('fails instead of hanging when directories cannot be created', () => {
     assert.throws(() => makeDirectory('/proc/no-such/a'), {
       code: 'cannot-run-here',
       message:
@@ -37,7 +37,7 @@ describe('a directory that a user named', () => {
     });
   });
 
-  it('is refused where its name is none', () => {
+  it('rejects a symlink loop and a name that is too long', () => {
     symlinkSync('loop', join(base.path(), 'loop'));
     assert.throws(() => makeDirectory(join(base.path(), 'loop/a')), {
       code: 'usage',

@@ -24,7 +24,7 @@ import { scratch } from '../../scratch.ts';
 const NOBODY = 65534;
 const UNKNOWN = 64321;
 
-describe('what is trusted because of its owner', () => {
+describe('ownership checks', () => {
   const base = scratch();
   const at = (name: string): string => join(base.path(), name);
   const refusal = (message: RegExp, hint: string) => ({ code: 'cannot-run-here', message, hint });
@@ -36,7 +36,7 @@ describe('what is trusted because of its owner', () => {
     context.skip();
   }
 
-  it('is a directory that is made for this user alone, whatever the umask', () => {
+  it('creates a private directory regardless of the umask', () => {
     const umask = process.umask(0);
     try {
       makeOwnDirectory(at('a/labs'));
@@ -47,7 +47,7 @@ describe('what is trusted because of its owner', () => {
     }
   });
 
-  it('is no directory of somebody else, whose name is said', function () {
+  it("rejects another user's directory and names the owner", function () {
     asRoot(this);
     mkdirSync(at('labs'));
     writeFileSync(at('labs/planted'), '');
@@ -65,7 +65,7 @@ describe('what is trusted because of its owner', () => {
     }
   });
 
-  it('tells a user who may not move it where else to go', function () {
+  it('suggests another location if the user cannot move the directory', function () {
     asRoot(this);
     chmodSync(base.path(), 0o1777);
     mkdirSync(at('labs'));
@@ -76,7 +76,7 @@ describe('what is trusted because of its owner', () => {
     assert.throws(() => asUser(UNKNOWN, () => makeOwnDirectory(at('labs'))), own);
   });
 
-  it('is nothing that a link leads to', () => {
+  it('rejects symlinks and hard links', () => {
     mkdirSync(at('real'), { mode: 0o700 });
     writeFileSync(at('real/run'), '', { mode: 0o600 });
     symlinkSync(at('real'), at('labs'));
@@ -91,7 +91,7 @@ describe('what is trusted because of its owner', () => {
     }
   });
 
-  it('is no directory of ours that others write to', () => {
+  it('rejects a directory that other users can write to', () => {
     mkdirSync(at('labs'));
     chmodSync(at('labs'), 0o777);
     const error = refusal(/labs is writable by other users/, `chmod go-w ${at('labs')}`);
@@ -99,7 +99,7 @@ describe('what is trusted because of its owner', () => {
     assert.throws(() => namesOfOurs(at('labs')), error);
   });
 
-  it('leaves out what others have put beside ours', function () {
+  it('omits entries that belong to other users', function () {
     asRoot(this);
     for (const name of ['mine', 'theirs']) mkdirSync(at(name));
     chownSync(at('theirs'), NOBODY, NOBODY);
@@ -107,7 +107,7 @@ describe('what is trusted because of its owner', () => {
     assert.deepEqual(namesOfOurs(at('nowhere')), []);
   });
 
-  it('is the runtime directory of this user, and not one that su has kept', function () {
+  it('uses XDG_RUNTIME_DIR only if it belongs to this user', function () {
     asRoot(this);
     mkdirSync(at('ann'), { mode: 0o700 });
     const environment = { XDG_RUNTIME_DIR: at('ann') };
@@ -123,7 +123,7 @@ describe('what is trusted because of its owner', () => {
     assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: at('nowhere') }), undefined);
   });
 
-  it('may lie where everybody writes, if each removes only what is his', () => {
+  it('trusts a world-writable directory only if it has the sticky bit', () => {
     mkdirSync(at('shared'));
     for (const [mode, isSafe] of [
       [0o777, false],

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathInRoot } from '../../../src/host/path-in-root.ts';
 
-describe('a path of another root directory', () => {
+describe('resolveInRoot', () => {
   let root = '';
   before(() => {
     root = mkdtempSync(join(tmpdir(), 'root-'));
@@ -18,19 +18,19 @@ describe('a path of another root directory', () => {
     rmSync(root, { recursive: true });
   });
 
-  it('leads where it leads for those who live there', () => {
+  it('resolves symlinks as a process inside the root would', () => {
     assert.equal(pathInRoot(root, '/etc/frr/frr.conf'), `${root}/etc/frr/frr.conf`);
     assert.equal(pathInRoot(root, '/var/run/x'), `${root}/run/x`);
     assert.equal(pathInRoot(root, '/var/conf/./frr//x'), `${root}/etc/frr/x`);
     assert.equal(pathInRoot(root, '/'), root);
   });
 
-  it('never leads out of it', () => {
+  it('never escapes the root', () => {
     assert.equal(pathInRoot(root, '/etc/out'), `${root}/etc/passwd`);
     assert.equal(pathInRoot(root, '/../../etc'), `${root}/etc`);
   });
 
-  it('takes what is not there as it is written, and refuses a ring of links', () => {
+  it('keeps missing components unchanged and rejects a symlink loop', () => {
     assert.equal(pathInRoot(root, '/new/dir/file'), `${root}/new/dir/file`);
     assert.throws(() => pathInRoot(root, '/loop/x'), /too many symbolic links/);
   });

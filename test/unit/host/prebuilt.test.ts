@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { prebuilt } from '../../../src/host/prebuilt.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('packages that bring a part ready made', () => {
+describe('findPrebuiltDirectories', () => {
   const directory = scratch();
   const name = `chaos-orchestrator-kernel-${process.platform}-${process.arch}`;
 
-  it('are found in our node_modules and beside the checkout, the nearest first', () => {
+  it('searches node_modules in the checkout and its ancestors, nearest first', () => {
     const checkout = join(directory.path(), 'work', 'checkout');
     const places = [checkout, directory.path()].map((at) => join(at, 'node_modules', name));
     for (const place of places) mkdirSync(place, { recursive: true });

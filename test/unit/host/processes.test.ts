@@ -10,8 +10,8 @@ import {
   standsStill,
 } from '../../../src/host/processes.ts';
 
-describe('processes of /proc', () => {
-  it('tells how one was called, word by word, and nothing of one that has ended', async () => {
+describe('process information from /proc', () => {
+  it('returns the arguments of a running process, and none after it exits', async () => {
     // it reads its standard input, for ever
     const child = spawn('cat', ['-', '/a b', '']);
     try {
@@ -25,7 +25,7 @@ describe('processes of /proc', () => {
     assert.deepEqual(argvOf(child.pid ?? 0), []);
   });
 
-  it('knows one that stands still from one that waits', async () => {
+  it('distinguishes a stopped process from a sleeping one', async () => {
     const child = spawn('sleep', ['60']);
     const pid = child.pid ?? 0;
     try {
@@ -42,7 +42,7 @@ describe('processes of /proc', () => {
     assert.equal(standsStill(pid), false);
   });
 
-  it('finds those in the network of a process as those in its namespace', async () => {
+  it('finds the processes in a network namespace by pid or by descriptor', async () => {
     const child = spawn('sleep', ['60']);
     const fd = openSync('/proc/self/ns/net', 'r');
     try {
@@ -60,8 +60,8 @@ describe('processes of /proc', () => {
   });
 });
 
-describe('handles', () => {
-  it('knows the signals that a process does not end by', async () => {
+describe('handlesSignal', () => {
+  it('detects which signals have a handler', async () => {
     const program =
       "process.on('SIGUSR2', () => undefined); console.log('ready'); setInterval(() => undefined, 1000);";
     const child = spawn(process.execPath, ['-e', program], { stdio: ['ignore', 'pipe', 'ignore'] });

@@ -37,8 +37,8 @@ function attributesOf(body: Buffer, start: number, without: readonly number[] = 
 
 const PLACE = { device: 1001, handle: classId(1, 0), parent: TC_ROOT };
 
-describe('rtnetlink, against what iproute2 sends', () => {
-  it('makes a veth pair', () => {
+describe('rtnetlink requests, compared with iproute2', () => {
+  it('creates a veth pair', () => {
     const end = { netnsFd: 9, mtu: 9500 };
     const ours = encoded(
       createVeth(
@@ -66,20 +66,20 @@ describe('rtnetlink, against what iproute2 sends', () => {
     );
   });
 
-  it('takes a link down', () => {
+  it('sets a link down', () => {
     const ours = encoded(setLinkUp(1001, false, 'w1a'));
     assert.deepEqual(ours.body, only(captured.linkDown).body);
     assert.equal(ours.type, only(captured.linkDown).type);
   });
 
-  it('gives a namespace its id', () => {
+  it('assigns a namespace ID', () => {
     const theirs = only(captured.assignNsid);
     const ours = encoded(assignNsid(6, 7));
     assert.equal(ours.type, theirs.type);
     assert.deepEqual(attributesOf(ours.body, 4), attributesOf(theirs.body, 4));
   });
 
-  it('adds the fifo and the bands', () => {
+  it('adds pfifo and prio qdiscs', () => {
     const fifo = { device: 1001, handle: classId(0x20, 0), parent: classId(1, 1) };
     assert.deepEqual(
       encoded(addQdisc(fifo, packetFifo(1000))).body,
@@ -93,7 +93,7 @@ describe('rtnetlink, against what iproute2 sends', () => {
     assert.deepEqual(our, their?.subarray(0, 20));
   });
 
-  it('adds the token bucket with the same rate, queue and burst', () => {
+  it('adds a token bucket with the same rate, limit and burst', () => {
     const bucket = tokenBucket({ rateBitPerSec: 100e6, burstBytes: 12500, queueBytes: 5000 });
     const [ours, theirs] = [encoded(addQdisc(PLACE, bucket)), only(captured.tokenBucket)].map(
       ({ body }) => decodeAttributes(decodeAttributes(body, 20).get(2) ?? body),
@@ -107,7 +107,7 @@ describe('rtnetlink, against what iproute2 sends', () => {
     assert.equal(parameters?.readUInt32LE(24), theirParameters?.readUInt32LE(24));
   });
 
-  it('gives rates beyond 32 bits of bytes per second', () => {
+  it('encodes rates above 2^32 bytes per second', () => {
     const { options } = tokenBucket({ rateBitPerSec: 100e9, burstBytes: 12_500_000 });
     const attributes = decodeAttributes(options);
     assert.equal(attributes.get(4)?.readBigUInt64LE(0), 12_500_000_000n);
@@ -115,8 +115,8 @@ describe('rtnetlink, against what iproute2 sends', () => {
   });
 });
 
-describe('rtnetlink, as the kernel speaks', () => {
-  it('reads a bridge port from the link itself', () => {
+describe('rtnetlink messages from the kernel', () => {
+  it("decodes a bridge port from the link's own message", () => {
     assert.deepEqual(decodeLink(only(captured.portLink)), {
       index: 1000,
       removed: false,
@@ -131,7 +131,7 @@ describe('rtnetlink, as the kernel speaks', () => {
     });
   });
 
-  it('reads what a bridge says of its port', () => {
+  it("decodes a bridge's message about its port", () => {
     const port = decodeLink(only(captured.bridgeSaysPort));
     assert.deepEqual(
       [port.fromBridge, port.removed, port.name, port.master, port.portState],
@@ -141,12 +141,12 @@ describe('rtnetlink, as the kernel speaks', () => {
     assert.deepEqual([gone.fromBridge, gone.removed, gone.index], [true, true, 1000]);
   });
 
-  it('reads a link that is no port', () => {
+  it('decodes a link that is not a bridge port', () => {
     const link = decodeLink(only(captured.freeLink));
     assert.deepEqual([link.master, link.portState, link.fromBridge], [0, null, false]);
   });
 
-  it('reads addresses', () => {
+  it('decodes addresses', () => {
     assert.deepEqual(decodeAddress(only(captured.address4)), {
       index: 2,
       present: true,
@@ -155,14 +155,14 @@ describe('rtnetlink, as the kernel speaks', () => {
     assert.equal(decodeAddress(only(captured.address6)).address, 'fe80::5/64');
   });
 
-  it('reads a qdisc and its counters', () => {
+  it('decodes a qdisc and its counters', () => {
     const state = decodeQdisc(only(captured.qdiscTbf));
     assert.deepEqual(state.place, PLACE);
     assert.equal(state.kind, 'tbf');
     assert.deepEqual([state.drops, state.queuePackets], [0, 0]);
   });
 
-  it('stops at a message that is cut short', () => {
+  it('stops at a truncated message', () => {
     const whole = captured.address4;
     const two = Buffer.concat([whole, whole.subarray(0, 40)]);
     assert.equal([...decodeMessages(two, two.length)].length, 1);
@@ -179,7 +179,7 @@ const IPV6 = [
   ['20010000000000010000000000000001', '2001:0:0:1::1'],
 ] as const;
 
-describe('IPv6 addresses as text', () => {
+describe('formatIpv6Bytes', () => {
   for (const [hex, text] of IPV6) {
     it(text, () => {
       assert.equal(ipv6Text(Buffer.from(hex, 'hex')), text);

@@ -14,7 +14,7 @@ async function effectOf(setUp, signal) {
   }
 }
 
-describe('what a process does at a signal', () => {
+describe('predictSignalEffect', () => {
   for (const [setUp, signal, effect] of [
     [':', 'SIGHUP', 'ends'],
     ["trap '' HUP", 'SIGHUP', 'ignores'],
@@ -23,7 +23,7 @@ describe('what a process does at a signal', () => {
     ["trap '' TERM", 'SIGTERM', 'ignores'],
     ["trap '' TERM", 'SIGKILL', 'ends'],
   ]) {
-    it(`${setUp}, ${signal}: ${effect}`, async () => {
+    it(`returns '${effect}' for ${signal} after ${setUp}`, async () => {
       assert.equal(await effectOf(setUp, signal), effect);
     });
   }

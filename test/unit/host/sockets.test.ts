@@ -31,7 +31,7 @@ function pair(): { send: number; receive: number } {
 }
 
 describe('DatagramReceiver', () => {
-  it('takes a batch, with lengths, data and time stamps', () => {
+  it('receives a batch with lengths, data and timestamps', () => {
     const { send, receive } = pair();
     const clock = new StampConverter(0);
     const receiver = new DatagramReceiver({ batch: 4, dataBytes: 16, nameBytes: 16 });
@@ -58,7 +58,7 @@ describe('DatagramReceiver', () => {
     libc.close(receive);
   });
 
-  it('keeps what fits of a long datagram', () => {
+  it('truncates a long datagram', () => {
     const { send, receive } = pair();
     const receiver = new DatagramReceiver({ batch: 2, dataBytes: 4, nameBytes: 0 });
     libc.send(send, Buffer.from('abcdefgh'), 8, 0);
@@ -72,7 +72,7 @@ describe('DatagramReceiver', () => {
 });
 
 describe('Epoll', () => {
-  it('wakes for an event and, at its deadline, for the timer', () => {
+  it('wakes for an event, and for a timer at its deadline', () => {
     const epoll = new Epoll();
     const timer = new DeadlineTimer();
     const event = openEventFd();
@@ -91,10 +91,10 @@ describe('Epoll', () => {
       const at = monotonicNs() + 2e6;
       timer.arm(at);
       assert.deepEqual(woken(), [timer.fd]);
-      assert.ok(monotonicNs() >= at, 'never early');
+      assert.ok(monotonicNs() >= at, 'never fires early');
     }
     timer.arm(1);
-    assert.deepEqual(woken(), [timer.fd], 'at once for a moment that is past');
+    assert.deepEqual(woken(), [timer.fd], 'fires immediately for a past deadline');
     timer.arm(monotonicNs() + 1e6);
     timer.disarm();
     ringEventFd(event);
@@ -104,7 +104,7 @@ describe('Epoll', () => {
     epoll.close();
   });
 
-  it('wakes once for a one-shot descriptor, until it is armed again', () => {
+  it('reports a one-shot descriptor once until it is rearmed', () => {
     const epoll = new Epoll();
     const [once, other] = [openEventFd(), openEventFd()];
     epoll.add(once, EPOLL.IN + EPOLL.ONESHOT);

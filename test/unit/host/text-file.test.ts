@@ -20,10 +20,10 @@ const problemsOf = (bytes) => {
     assert.equal(error.code, 'invalid');
     return error.problems.map(formatProblem);
   }
-  return assert.fail('it was read');
+  return assert.fail('expected decoding to fail');
 };
 
-describe('the text of a file', () => {
+describe('decodeText', () => {
   for (const [name, bytes] of [
     ['UTF-8', Buffer.from(TEXT)],
     ['UTF-8 with a mark', Buffer.from(`\uFEFF${TEXT}`)],
@@ -32,12 +32,12 @@ describe('the text of a file', () => {
     ['UTF-16 LE without one', Buffer.from(TEXT, 'utf16le')],
     ['UTF-16 BE without one', bigEndian(TEXT)],
   ] as const) {
-    it(`is the same in ${name}`, () => {
+    it(`decodes ${name}`, () => {
       assert.equal(decodeText(bytes, 'a.yml'), TEXT);
     });
   }
 
-  it('may be empty, and may have the character for what is unknown', () => {
+  it('accepts an empty file and a literal replacement character', () => {
     assert.equal(decodeText(Buffer.from(''), 'a'), '');
     assert.equal(decodeText(Buffer.from('a\uFFFDb'), 'a'), 'a\uFFFDb');
   });
@@ -71,18 +71,18 @@ describe('the text of a file', () => {
       /:2:2: this is not a text file: it contains a NUL byte/,
     ],
   ] as const) {
-    it(`is refused by its name: ${what}`, () => {
+    it(`rejects ${what} with a specific message`, () => {
       const [said = ''] = problemsOf(bytes);
       assert.match(said, says);
     });
   }
 });
 
-describe('a file that a user names', () => {
+describe('readTextFile', () => {
   const directory = scratch();
   const at = (name) => join(directory.path(), name);
 
-  it('is refused in a sentence with its path when it is none', () => {
+  it('names the path and the reason when it is not a readable file', () => {
     mkdirSync(at('directory'));
     execFileSync('mkfifo', [at('pipe')]);
     symlinkSync(at('circle'), at('circle'));
@@ -108,16 +108,16 @@ describe('a file that a user names', () => {
     }
   });
 
-  it('may be missing where nobody needs it', () => {
+  it('returns undefined for a missing optional file', () => {
     assert.equal(readTextFileIfAny(at('none')), undefined);
   });
 
-  it('has a limit', () => {
+  it('enforces the size limit', () => {
     writeFileSync(at('long'), 'x'.repeat(2 ** 20 + 1));
     assert.throws(() => readTextFile(at('long'), { maxBytes: 2 ** 20 }), /larger than 1 MiB/);
   });
 
-  it('is refused when its owner keeps it to himself', () => {
+  it('reports a permission error with different codes for reading and writing', () => {
     const cause = Object.assign(new Error('EACCES'), { code: 'EACCES', path: '/x' });
     const read = fileError(cause, { does: 'read', what: 'the lab' });
     assert.deepEqual(

@@ -20,12 +20,12 @@ const wanted = { below, packages: ['haproxy'] };
 const added = { haproxy, lua };
 const tree = { ...below, name: 'x', recipe: recipeWith(wanted, added), added };
 
-describe('an image with packages beside its own', () => {
-  it('has none that the image has anyway, or the base of all', () => {
+describe('images with added packages', () => {
+  it('omits packages that the image or the base already has', () => {
     assert.deepEqual(packagesBeside('keepalived', ['curl', 'haproxy', 'keepalived']), ['haproxy']);
   });
 
-  it('is called after all of them, as long as that makes a file name', () => {
+  it('names the image after its packages, and shortens a long name', () => {
     assert.equal(nameWith(wanted), 'keepalived+haproxy');
     const many = Array.from({ length: 50 }, (_, n) => `package-${n}`);
     const [one, other] = [many, [...many, 'zsh']].map((packages) => nameWith({ below, packages }));
@@ -33,7 +33,7 @@ describe('an image with packages beside its own', () => {
     assert.notEqual(one, other);
   });
 
-  it('is another one over another image, with other packages, or other files of them', () => {
+  it('does not match a different lower image, package list or package file', () => {
     assert.ok(isMadeOf(tree, wanted, {}));
     assert.ok(!isMadeOf(tree, { ...wanted, packages: ['haproxy', 'zsh'] }, {}));
     assert.ok(!isMadeOf(tree, { ...wanted, below: { ...below, layers: ['1', '3'] } }, {}));
@@ -42,7 +42,7 @@ describe('an image with packages beside its own', () => {
     assert.ok(!isMadeOf(below, wanted, {}));
   });
 
-  it('will do where it has what is locked, and nothing else of that', () => {
+  it('matches only if it has no other version of a locked package', () => {
     assert.ok(isMadeOf(tree, wanted, { haproxy, zsh: lua }));
     const newer = { ...haproxy, version: '2.6.12-2' };
     assert.ok(!isMadeOf(tree, wanted, { haproxy: newer }));

@@ -18,11 +18,11 @@ import { scratch } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-describe('the locks of bundled labs', function () {
+describe('bundled lab locks', function () {
   this.timeout(60_000);
 
   for (const file of globSync(['scenarios/**/*.yml', 'labs/**/*.clab.yml'], { cwd: root })) {
-    it(`${file}: has its packages locked, and a run has no lock file to write`, async () => {
+    it(`${file}: locks all packages, so that a run writes no lock file`, async () => {
       const { topology } = await readLabOrScenario(join(root, file));
       const lock = readLabLock(topology.file);
       if (existsSync(topology.file)) assert.equal(lock.file, undefined);
@@ -38,7 +38,7 @@ describe('the locks of bundled labs', function () {
   }
 });
 
-describe("the lock of a user's lab", () => {
+describe('user lab locks', () => {
   const { path } = scratch();
   const one = { version: '1', sha256: 'a'.repeat(64) };
   const treeWith = (added) => ({

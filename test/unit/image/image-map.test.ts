@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { ImageMap } from '../../../src/image/image-map.ts';
 
-describe('a map of images', () => {
-  it('means an image however it is written; without a tag every tag of it', () => {
+describe('ImageMap', () => {
+  it('matches any spelling of an image, and every tag if none is given', () => {
     const { map } = new ImageMap({ 'frr-ssh': 'frr', 'acme/box:7': 'linux' });
     const images = ['frr-ssh', 'frr-ssh:2', 'docker.io/acme/box:7', 'acme/box:8', 'other/frr-ssh'];
     assert.deepEqual(images.map(map), ['frr', 'frr', 'linux', 'acme/box:8', 'other/frr-ssh']);
   });
 
-  it('refuses a name that no node has, with the near one', () => {
+  it('rejects a name that no node uses, and suggests a similar one', () => {
     const images = new ImageMap({ 'frr-shh': 'frr' });
     images.map('frr-ssh');
     const refused = { code: 'usage', message: /uses the image 'frr-shh'/, hint: /frr-ssh/ };

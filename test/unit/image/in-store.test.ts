@@ -6,10 +6,10 @@ import { inStore } from '../../../src/image/in-store.ts';
 import { ownStore } from '../../../src/image/store.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('a store that another process has', () => {
+describe('updateStore', () => {
   const directory = scratch();
 
-  it('is waited for no longer than until what is wanted is there', async () => {
+  it("stops waiting for another process's lock once the image exists", async () => {
     const environment = { XDG_CACHE_HOME: join(directory.path(), 'cache') };
     const store = ownStore(environment);
     mkdirSync(store, { recursive: true });
@@ -19,7 +19,7 @@ describe('a store that another process has', () => {
     let looks = 0;
     await inStore(
       { environment, progress: (line) => said.push(line) },
-      () => assert.fail('the store is not ours'),
+      () => assert.fail('the lock must not be acquired'),
       () => (looks += 1) === 2,
     );
     closeSync(other);

@@ -16,7 +16,7 @@ const haproxy = { version: '2.6.12-1+deb12u4', sha256: 'a'.repeat(64) };
 const zsh = { version: '1:5.9-4~x', sha256: 'b'.repeat(64) };
 const tree = { name: 'x', layers: ['1'], release: 'bookworm', packages: {}, config: {} };
 
-describe('the lock of packages that a lab adds', () => {
+describe('lab package lock', () => {
   const { path } = scratch();
   let lab = '';
   let file = '';
@@ -28,13 +28,13 @@ describe('the lock of packages that a lab adds', () => {
     locked = withAdded({ file, packages: {} }, { ...tree, added: { zsh, haproxy } });
   });
 
-  it('lies beside the lab file; a lab that comes in a pipe has none', () => {
+  it('is next to the lab file, and absent for a piped lab', () => {
     assert.equal(lockFileOf(lab), file);
     assert.equal(lockFileOf('-'), undefined);
     assert.equal(lockFileOf(join(path(), 'gone.yml')), undefined);
   });
 
-  it('is read as it was written, and nothing else stays there', () => {
+  it('survives writing and reading, and leaves no temporary file', () => {
     assert.deepEqual(readLabLock(lab), { file, packages: {} });
     const said = [];
     writeLabLock(locked, (line) => said.push(line));
@@ -46,12 +46,12 @@ describe('the lock of packages that a lab adds', () => {
     assert.deepEqual(readdirSync(path()).sort(), ['pair.clab.lock.json', 'pair.clab.yml']);
   });
 
-  it('stays as it is where all is locked', () => {
+  it('is unchanged if all packages are already locked', () => {
     assert.equal(withAdded(locked, { ...tree, added: { zsh } }), locked);
     assert.equal(withAdded(locked, tree), locked);
   });
 
-  it('is refused at the place where it is not as it was written', () => {
+  it('rejects an invalid file and reports the position', () => {
     writeLabLock(locked, () => undefined);
     const text = readFileSync(file, 'utf8');
     const wrong = [
@@ -79,7 +79,7 @@ describe('the lock of packages that a lab adds', () => {
     }
   });
 
-  it('of a run is what its trees have', () => {
+  it('can be derived from the images of a run', () => {
     const lock = lockOfTrees([{ ...tree, added: { zsh } }, tree, { ...tree, added: { haproxy } }]);
     assert.deepEqual(lockedIn(lock, 'bookworm'), { zsh, haproxy });
     assert.equal(lock.file, undefined);

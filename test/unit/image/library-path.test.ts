@@ -35,7 +35,7 @@ function program(entries: readonly (readonly [number, number])[], strings: strin
 
 const STRINGS_AT = [STRINGS, LOADED_AT + 0x300] as const;
 
-describe('the directory in which a program looks for its libraries', () => {
+describe('removeRunpath', () => {
   const work = scratch();
   const write = (file: Buffer): string => {
     const path = join(work.path(), 'program');
@@ -43,7 +43,7 @@ describe('the directory in which a program looks for its libraries', () => {
     return path;
   };
 
-  it('is taken out, and nothing else is', () => {
+  it('removes only the RUNPATH entry', () => {
     const strings = '\0libfrr.so.0\0/usr/lib/frr\0';
     const path = write(program([[NEEDED, 1], [RUNPATH, 13], STRINGS_AT, [DEBUG, 7]], strings));
     assert.equal(takeLibraryPath(path), '/usr/lib/frr');
@@ -54,14 +54,14 @@ describe('the directory in which a program looks for its libraries', () => {
     assert.equal(takeLibraryPath(path), undefined);
   });
 
-  it('stays where it depends on where the program is', () => {
+  it('keeps a RUNPATH that uses $ORIGIN', () => {
     const file = program([[RUNPATH, 1], STRINGS_AT], '\0$ORIGIN/../lib\0');
     const path = write(file);
     assert.equal(takeLibraryPath(path), undefined);
     assert.deepEqual(readFileSync(path), file);
   });
 
-  it('is not looked for in what is no program', () => {
+  it('ignores files that are not ELF', () => {
     assert.equal(takeLibraryPath(write(Buffer.from('#!/bin/sh\n'))), undefined);
     assert.equal(takeLibraryPath(write(Buffer.alloc(0))), undefined);
   });

@@ -10,7 +10,7 @@ import { scratch } from '../../scratch.ts';
 describe('man directories for added packages', () => {
   const directory = scratch();
 
-  it('keeps the directory in which a package script made a link', () => {
+  it('keeps a directory in which a package script created a link', () => {
     const root = directory.path();
     makeManDirectories(root);
     symlinkSync('/etc/alternatives/java.1.gz', join(root, 'usr/share/man/man1/java.1.gz'));

@@ -5,7 +5,7 @@ const treeOf = (name, release) => ({
   ...{ store: '/x', tree: { name, release, layers: ['1'], packages: {}, config: {} } },
 });
 
-describe('an image that is here', () => {
+describe('findStoredImages', () => {
   const trees = [
     treeOf('frr', 'trixie'),
     treeOf('keepalived+haproxy', 'bookworm'),
@@ -14,14 +14,14 @@ describe('an image that is here', () => {
   const found = (name) =>
     findTrees([name], trees).map(({ tree }) => trees.findIndex((each) => each.tree === tree));
 
-  it('is found by its name, with or without what goes without saying', () => {
+  it('finds an image with or without the default release', () => {
     assert.deepEqual(found('frr@trixie'), [0]);
     assert.deepEqual(found('keepalived+haproxy'), [1]);
     assert.deepEqual(found('keepalived+haproxy@bookworm'), [1]);
     assert.deepEqual(found('quay.io/frrouting/frr:10.5.1'), [2]);
   });
 
-  it('is none of another release or tag; a near one is said', () => {
+  it('does not match a different release or tag', () => {
     assert.throws(() => found('frr'), /frr was not found/);
     assert.throws(() => found('keepalived+haproxy@trixie'), /was not found/);
     assert.throws(() => found('quay.io/frrouting/frr'), /was not found/);

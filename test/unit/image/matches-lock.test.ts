@@ -9,7 +9,7 @@ import { fileOfTree, usableTreesIn } from '../../../src/image/store.ts';
 import { RELEASES } from '../../../src/service/release.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('stored images with the opt-in to snapshots', () => {
+describe('stored images in snapshot mode', () => {
   const { path } = scratch();
 
   function store(name: string, version: string): void {
@@ -24,7 +24,7 @@ describe('stored images with the opt-in to snapshots', () => {
     }
   }
 
-  it('are not used if a locked version was replaced', () => {
+  it('skips an image in which a locked version was replaced', () => {
     store('bird', packageLock('bookworm').packages.libexpat1.version);
     store('frr', '99');
     const usable = (environment) => usableTreesIn(path(), environment).map(({ name }) => name);
@@ -32,7 +32,7 @@ describe('stored images with the opt-in to snapshots', () => {
     assert.deepEqual(usable({ CHAOS_DEBIAN_SNAPSHOT: 'http://127.0.0.1:1' }), ['bird']);
   });
 
-  it('can be rebuilt because every built-in lock has a time', () => {
+  it('has a snapshot time for every built-in lock', () => {
     const files = readdirSync(new URL('../../../src/image', import.meta.url));
     for (const release of RELEASES) {
       const images = Object.keys(RECIPES).filter((name) => files.includes(lockFile(release, name)));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { configOf } from '../../../src/image/oci-config.ts';
 
-describe('the configuration of an image', () => {
-  it('is read as OCI has it', () => {
+describe('toImageConfig', () => {
+  it('converts an OCI configuration', () => {
     const config = {
       ...{ Entrypoint: ['/init'], Cmd: ['-v', ''], Env: ['A=b=c', 'EMPTY=', 'BARE'] },
       ...{ User: 'box:7', WorkingDir: '/srv' },
@@ -13,7 +13,7 @@ describe('the configuration of an image', () => {
     });
   });
 
-  it('says nothing where the image says nothing', () => {
+  it('omits empty values', () => {
     const config = { Entrypoint: null, Cmd: [], Env: null, User: '', WorkingDir: '' };
     assert.deepEqual(configOf({ config }), {});
     assert.deepEqual(configOf({}), {});

@@ -14,18 +14,18 @@ const lock: PackageLock = {
 };
 const file = 'keepalived_1%3a2.2.7-1+b2_amd64.deb';
 
-describe('the lock of packages', () => {
-  it('takes the locked file', () => {
+describe('package lock', () => {
+  it('accepts the locked file', () => {
     assert.deepEqual(compareWithLock([{ file, sha256: 'aa' }], lock), { others: [], wrong: [] });
   });
 
-  it('refuses another file of the locked version', () => {
+  it('rejects a different file with the locked version', () => {
     const { others, wrong } = compareWithLock([{ file, sha256: 'bb' }], lock);
     assert.deepEqual(others, []);
     assert.deepEqual(wrong, ['keepalived 1:2.2.7-1+b2: sha256 bb, locked aa']);
   });
 
-  it('says versions that are not the locked ones, and packages that nobody locked', () => {
+  it('reports different versions and unlocked packages', () => {
     const files = ['keepalived_1%3a2.2.8-1_amd64.deb', 'constructor_1_all.deb'];
     const { others, wrong } = compareWithLock(
       files.map((name) => ({ file: name, sha256: 'aa' })),
@@ -35,13 +35,13 @@ describe('the lock of packages', () => {
     assert.deepEqual(wrong, []);
   });
 
-  it('asks apt for its versions', () => {
+  it('pins its versions for apt', () => {
     const expected = 'Package: keepalived\nPin: version 1:2.2.7-1+b2\nPin-Priority: 1001\n';
     assert.equal(preferencesOf({ keepalived: '1:2.2.7-1+b2' }), expected);
   });
 
   for (const release of RELEASES) {
-    it(`of ${release} has every package that our images name`, function () {
+    it(`locks every package of the built-in images for ${release}`, function () {
       if (process.arch !== 'x64') this.skip();
       const missing = Object.entries(RECIPES).flatMap(([image, recipe]) => {
         const { packages } = packageLock(release, image);

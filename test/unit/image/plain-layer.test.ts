@@ -19,11 +19,11 @@ import { scratch } from '../../scratch.ts';
 
 const isRoot = process.getuid?.() === 0;
 
-describe('a plain layer', () => {
+describe('plain layers', () => {
   const work = scratch();
   let made = 0;
 
-  it('has another digest for every byte of a file that is read in parts', () => {
+  it('includes every chunk of a large file in the digest', () => {
     const digests = [0, 1 << 20, (3 << 20) - 1].map((changed) => {
       const root = join(work.path(), String(made++));
       mkdirSync(root);
@@ -35,7 +35,7 @@ describe('a plain layer', () => {
     assert.equal(new Set(digests).size, digests.length);
   });
 
-  it('has the digest that it had, whatever its files are in the image', () => {
+  it('keeps the digest of any file tree', () => {
     const types = ['directory', 'file', 'link', 'same file', 'pipe', 'whiteout'] as const;
     const tree = anyTree(isRoot ? [...types, 'device'] : types);
     fc.assert(
@@ -63,7 +63,7 @@ describe('a plain layer', () => {
     assert.deepEqual(attributeNames(path), [], path);
   };
 
-  it('is told from one that is not, and from one whose list may be somebody else’s', () => {
+  it('detects layers that are not plain or are writable by other users', () => {
     const layers = work.path();
     for (const name of ['old', 'open', 'plain']) {
       mkdirSync(join(layers, name));
@@ -76,7 +76,7 @@ describe('a plain layer', () => {
 });
 
 describe(`${ATTRIBUTES_FILE}`, () => {
-  it('is read as it was written', () => {
+  it('survives writing and reading', () => {
     const id = fc.nat({ max: 2 ** 32 - 1 });
     const attributes: fc.Arbitrary<FileAttributes> = fc.record(
       {
@@ -117,7 +117,7 @@ describe(`${ATTRIBUTES_FILE}`, () => {
     'nothing for a file': { a: null },
   };
   for (const [what, value] of Object.entries(wrong)) {
-    it(`is refused with ${what}`, () => {
+    it(`rejects ${what}`, () => {
       assert.throws(() => parseAttributes(JSON.stringify(value)), /invalid entry/);
     });
   }

@@ -22,7 +22,7 @@ const node = (image: string, mappedImage: string) => ({
   ...{ binds: [], exec: [], env: {}, labels: {}, sysctls: {} },
 });
 
-describe('the image of a node', () => {
+describe('built-in image resolution', () => {
   const cases = [
     ['quay.io/frrouting/frr:10.2.1', 'frr', 'frr', 'trixie'],
     ['frrouting/frr:v8.1.0', 'frr', 'frr', 'bookworm'],
@@ -38,17 +38,17 @@ describe('the image of a node', () => {
     ['', 'bridge', 'bridge', 'bookworm'],
   ] as const;
   for (const [image, mapped, name, release] of cases) {
-    it(`${image || 'none'} is ${name} of ${release}`, () => {
+    it(`resolves ${image || 'none'} to ${name} from ${release}`, () => {
       assert.deepEqual(ownImageOf(node(image, mapped), versionOf), { name, release });
     });
   }
 
-  it('is the pulled one where it is here', () => {
+  it('returns undefined for a pulled image', () => {
     const pulled = { ...node('frrouting/frr:10.2.1', ''), foreign: {} };
     assert.equal(ownImageOf(pulled, versionOf), undefined);
   });
 
-  it('is said once when its version is another', () => {
+  it('reports each version difference once', () => {
     const nodes = [
       node('frrouting/frr:10.2.1', 'frr'),
       node('frrouting/frr:10.2.1', 'frr'),
@@ -72,7 +72,7 @@ describe('the image of a node', () => {
     );
   });
 
-  it('of a container is that of the usual release, unless another is named; the other is said', () => {
+  it('uses the default release for a container unless another is named, and suggests the closer one', () => {
     const nodes = [node('frrouting/frr:10.2.1', 'frr'), node('frr@trixie', 'frr')];
     assert.deepEqual(
       nodes.map((one) => ownImageOfContainer(one)?.release),
@@ -91,7 +91,7 @@ describe('the image of a node', () => {
     );
   });
 
-  it('has the version that its authors gave it', () => {
+  it('extracts the upstream version', () => {
     const packaged = ['8.4.4-1.1~deb12u2', '1:2.2.7-1+b2', '2.4.72-1~deb12u1', '0.17+2.4-2'];
     assert.deepEqual(packaged.map(upstreamVersion), ['8.4.4', '2.2.7', '2.4.72', '0.17']);
   });

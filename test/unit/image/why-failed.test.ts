@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { textOf, whyFailed } from '../../../src/image/why-failed.ts';
 
-describe('why an act on images failed', () => {
-  it('is what skopeo logs, without the log', () => {
+describe('explainImageFailure', () => {
+  it("extracts the message from skopeo's log", () => {
     const said =
       'time="2026-12-18T16:09:13Z" level=warning msg="old"\n' +
       'time="2026-12-18T16:09:13Z" level=fatal msg="Get \\"http://x/\\": connection refused"\n';
@@ -11,7 +11,7 @@ describe('why an act on images failed', () => {
     assert.match(hint ?? '', /chaos images import/);
   });
 
-  it('may be a program that the machine has not', () => {
+  it('reports a missing program', () => {
     const said = 'Command failed with ENOENT: umoci unpack\nspawn umoci ENOENT';
     assert.deepEqual(whyFailed(said), {
       reason: 'umoci is not installed',
@@ -19,17 +19,17 @@ describe('why an act on images failed', () => {
     });
   });
 
-  it('is another matter where there is no apt', () => {
+  it('suggests export and import if apt is missing', () => {
     assert.match(whyFailed('spawn apt-config ENOENT').hint ?? '', /images export .* images import/);
   });
 
-  it('is a Docker that no longer speaks to an old skopeo: it writes a file', () => {
+  it('suggests docker save if skopeo is too old for Docker', () => {
     const said =
       'time="2026-12-18T16:09:13Z" level=fatal msg="Error response from daemon: client version 1.22 is too old. Minimum supported API version is 1.44"\n';
     assert.match(whyFailed(said).hint ?? '', /docker save .* chaos images import/);
   });
 
-  it("is that Debian's keys are not here", () => {
+  it("suggests installing Debian's keys", () => {
     const said = "E: The following signatures couldn't be verified: NO_PUBKEY 6ED0E7B82643E131\n";
     assert.match(whyFailed(said).hint ?? '', /install .* debian-archive-keyring/);
   });
@@ -53,7 +53,7 @@ describe('why an act on images failed', () => {
     assert.deepEqual(reason.split('\n  '), [stderr.trimEnd(), ...stdout.slice(2, 5)]);
   });
 
-  it('has no cure where none is known', () => {
+  it('gives no hint for an unknown error', () => {
     assert.deepEqual(whyFailed('E: one\nE: two\n'), { reason: 'E: one\n  E: two' });
   });
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildCommand } from '../../../src/kernel/build-command.ts';
 
-describe('a command of the kernel build', () => {
+describe('runBuildCommand', () => {
   let cwd = '';
   let lock = -1;
   const run = (script: string): Promise<void> =>
@@ -20,7 +20,7 @@ describe('a command of the kernel build', () => {
     rmSync(cwd, { recursive: true, force: true });
   });
 
-  it('names its own first error, not an error of an earlier command', async () => {
+  it('reports its first error, not an error of an earlier command', async () => {
     await run('echo "old.c:1: error: earlier"');
     await assert.rejects(run('echo start; echo "new.c:2: error: cause" >&2; echo end; exit 2'), {
       code: 'cannot-run-here',

@@ -4,11 +4,13 @@ import { once } from 'node:events';
 import { lockDirectory } from '../../../src/kernel/build-lock.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('the lock of a kernel build', () => {
+describe('kernel build lock', () => {
   const directory = scratch();
 
-  it('makes the second wait, and tells it for whom', async () => {
-    const first = await lockDirectory(directory.path(), () => assert.fail('nobody was there'));
+  it('makes the second caller wait, and reports the holder', async () => {
+    const first = await lockDirectory(directory.path(), () =>
+      assert.fail('the lock should be free'),
+    );
     let waitsFor = '';
     let told = (): void => undefined;
     const waiting = new Promise<void>((resolve) => (told = resolve));
@@ -22,8 +24,10 @@ describe('the lock of a kernel build', () => {
     (await second).release();
   });
 
-  it('is held until the last process that has it is gone, and then is free without a trace', async () => {
-    const lock = await lockDirectory(directory.path(), () => assert.fail('nobody was there'));
+  it('is held until the last process that inherited it exits', async () => {
+    const lock = await lockDirectory(directory.path(), () =>
+      assert.fail('the lock should be free'),
+    );
     const step = spawn('sleep', ['1000'], { stdio: ['ignore', 'ignore', 'ignore', lock.fd] });
     lock.release();
     let told = (): void => undefined;

@@ -22,13 +22,13 @@ function estimates(costMs: number, processors: readonly number[]): readonly numb
   return said;
 }
 
-describe('the pace of a kernel build', () => {
-  it('says how long the rest takes where the machine stays as it is', () => {
+describe('BuildTimeEstimator', () => {
+  it('estimates the remaining time at a constant speed', () => {
     const said = estimates(20 * MINUTE_MS, [2, 2, 2, 2, 2]);
     said.forEach((left, minute) => assert(Math.abs(left - (9 - minute)) < 0.1, String(said)));
   });
 
-  it('knows a minute later that a neighbour has come or gone', () => {
+  it('adapts within a minute when the machine load changes', () => {
     const said = estimates(20 * MINUTE_MS, [2, 2, 1, 1, 2, 2]);
     // 20 minutes of CPU: after 2, 2, 1, 1, 2 and 2 of them are left
     [9, 8, 15, 14, 6, 5].forEach((left, i) =>
@@ -36,7 +36,7 @@ describe('the pace of a kernel build', () => {
     );
   });
 
-  it('goes by what this build has done, not by what one that was killed had', () => {
+  it('ignores progress inherited from a killed build', () => {
     const pace = new BuildPace();
     for (let second = 0; second <= 60; second++) {
       pace.add({ atMs: second * 1000, cpuMs: second * 2000, share: 0.5 + second / 600 });
@@ -45,7 +45,7 @@ describe('the pace of a kernel build', () => {
     assert(Math.abs((pace.leftMs ?? NaN) - 4 * MINUTE_MS) < 1);
   });
 
-  it('says nothing before it can know', () => {
+  it('has no estimate without enough data', () => {
     const pace = new BuildPace();
     assert.equal(pace.leftMs, undefined);
     pace.add({ atMs: 0, cpuMs: 0, share: 0 });

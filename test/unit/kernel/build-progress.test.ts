@@ -13,11 +13,11 @@ import { scratch } from '../../scratch.ts';
 
 const nobody: BuildListener = { progress: () => undefined };
 
-describe('what a kernel build says of itself', () => {
+describe('kernel build progress file', () => {
   const directory = scratch();
   const file = (): string => join(directory.path(), 'progress.json');
 
-  it('is for everybody to read while it goes on, and gone with it', () => {
+  it('is world-readable during the build, and removed afterwards', () => {
     const said: string[] = [];
     const umask = process.umask(0o077);
     try {
@@ -36,7 +36,7 @@ describe('what a kernel build says of itself', () => {
     assert.equal(buildIn(directory.path()), undefined);
   });
 
-  it('is stale where the build was killed, and nobody waits for it', async () => {
+  it('is ignored after the build was killed', async () => {
     const build = spawn('sleep', ['1000']);
     const stat = readFileSync(`/proc/${build.pid}/stat`, 'utf8');
     const startTicks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];

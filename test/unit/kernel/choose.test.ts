@@ -25,7 +25,7 @@ const auto: KernelAsked = { kernel: 'auto', clock: 'auto' };
 const netem = { netem: true };
 
 describe('chooseKernel', () => {
-  it('takes the embedded kernel in warp wherever it is there', async () => {
+  it('chooses the embedded kernel with the warp clock when it is installed', async () => {
     const offers = { host: able, embedded: built };
     assert.deepEqual(await chooseKernel(netem, auto, offers), {
       kernel: 'embedded',
@@ -56,20 +56,20 @@ describe('chooseKernel', () => {
     ],
   ];
   for (const [when, needs, offers, why] of slow)
-    it(`takes the host when ${when}, and says so`, async () => {
+    it(`chooses the host kernel when ${when}, and gives the reason`, async () => {
       const offered = { host: able, embedded: built, ...offers };
       const choice = await chooseKernel({ ...netem, ...needs }, auto, offered);
       assert.deepEqual([choice.kernel, choice.clock], ['host', 'real']);
       assert.match(choice.why, why);
     });
 
-  it('does not mind missing netem where nothing needs it', async () => {
+  it('accepts a host without netem when the scenario does not need it', async () => {
     const host = { ...able, netem: false };
     const choice = await chooseKernel({ netem: false }, auto, { host, embedded: undefined });
     assert.equal(choice.kernel, 'host');
   });
 
-  it('takes the embedded kernel in real time where the host lacks devices of the lab', async () => {
+  it('chooses the embedded kernel in real time when the host lacks a device type of the lab', async () => {
     const host: Abilities = { ...able, lacking: [{ type: 'link', name: 'vlan' }] };
     const choice = await chooseKernel(
       netem,
@@ -83,7 +83,7 @@ describe('chooseKernel', () => {
     );
   });
 
-  it('says what the host costs when it is asked for by name', async () => {
+  it('mentions the faster option when the host kernel is requested', async () => {
     const asked: KernelAsked = { kernel: 'host', clock: 'auto' };
     const beside = await chooseKernel(netem, asked, { host: able, embedded: built });
     assert.match(beside.why, /the embedded kernel would skip idle time/);
@@ -91,7 +91,7 @@ describe('chooseKernel', () => {
     assert.equal(alone.why, 'as requested');
   });
 
-  it('follows a clock that was asked for', async () => {
+  it('uses the requested clock', async () => {
     const offers = { host: able, embedded: built };
     const warp = await chooseKernel(netem, { kernel: 'auto', clock: 'warp' }, offers);
     assert.deepEqual([warp.kernel, warp.clock], ['embedded', 'warp']);
@@ -176,7 +176,7 @@ describe('chooseKernel', () => {
       ],
     ];
   for (const [what, asked, host, embedded, error] of refusals)
-    it(`refuses ${what}`, async () => {
+    it(`rejects ${what}`, async () => {
       await assert.rejects(chooseKernel(netem, asked, { host, embedded }), error);
     });
 });

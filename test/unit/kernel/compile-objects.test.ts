@@ -19,10 +19,10 @@ function dryLine(target: string, command: string): string {
   return `set -e;  echo '  CC      ${target}';   trap 'rm -f ${target}' INT; ${command}; ./scripts/basic/fixdep ${saved}.d ${target} '${quoted}  ' > ${saved}.cmd; rm -f ${saved}.d`;
 }
 
-describe('objects of a kernel build', () => {
+describe('kernel object compilation', () => {
   const directory = scratch();
 
-  it('are read from what make would do; programs of the build and links are not among them', () => {
+  it('reads commands from a dry run, and skips build tools and link steps', () => {
     const command = `gcc -Wp,-MMD,fs/.pipe.o.d -DKBUILD_MODNAME='"pipe"' -c -o fs/pipe.o /tree/fs/pipe.c`;
     const lines = [
       ':',
@@ -36,7 +36,7 @@ describe('objects of a kernel build', () => {
     ]);
   });
 
-  it('are compiled as their commands say, whether their headers are precompiled or not', () => {
+  it('produces the same objects with and without precompiled headers', () => {
     const at = (name: string): string => join(directory.path(), name);
     mkdirSync(at('include'));
     writeFileSync(
@@ -77,7 +77,7 @@ describe('objects of a kernel build', () => {
     }
   });
 
-  it('that do not compile this way are left to make', () => {
+  it('leaves objects that fail to compile to kbuild', () => {
     const source = join(directory.path(), 'bad.c');
     writeFileSync(source, '#include "made-later.h"\n');
     const objects = objectCommands([dryLine('bad.o', `gcc -c -o bad.o ${source}`)]);
@@ -88,7 +88,7 @@ describe('objects of a kernel build', () => {
     assert.throws(() => readFileSync(join(directory.path(), 'bad.o')), { code: 'ENOENT' });
   });
 
-  it('have headers of their own where they define something that a header looks at', () => {
+  it('detects files that define a macro used by a header', () => {
     const headers = wordsOf(['/* TRACE */ #ifdef OTHER // ALSO\n#endif', 'pr_fmt(x)']);
     assert.deepEqual([...headers], ['ifdef', 'OTHER', 'endif', 'pr_fmt', 'x']);
     const defines = (source: string): boolean => definesFor(headers, source);

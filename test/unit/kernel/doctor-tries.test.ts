@@ -32,7 +32,7 @@ describe('the checks of chaos doctor', () => {
     assert.equal(detail, 'setpriv failed (broken library)');
   });
 
-  it('does not need sbin in the PATH of the user', () => {
+  it("does not need sbin in the user's PATH", () => {
     process.env['PATH'] = '/usr/bin:/bin';
     assert.deepEqual(
       basics().filter(({ ok }) => !ok),
@@ -45,7 +45,7 @@ describe('the checks of chaos doctor', () => {
     assert.equal(faults([{ fault: 'disk-slow', path, package: 'strace' }])[0].ok, false);
   });
 
-  it('compiles with the compiler in the PATH of the user', function () {
+  it("compiles with the compiler in the user's PATH", function () {
     if (missingBuildPackages().length > 0) this.skip();
     assert.equal(buildTools()[0].ok, true, buildTools()[0].detail);
     breakProgram('gcc');

@@ -6,7 +6,7 @@ import { findProgram } from '../../../src/kernel/find-program.ts';
 import { memoryDirectory } from '../../../src/kernel/memory-directory.ts';
 
 describe('doctor', () => {
-  it('puts its repairs together: packages in one command, each once', () => {
+  it('combines packages into one command and removes duplicate fixes', () => {
     const check = (ok: boolean, ...fix: string[]): DoctorCheck => ({
       name: 'n',
       ok,
@@ -48,11 +48,11 @@ describe('fixCommands', () => {
     },
   ];
 
-  it('leaves out what usual runs do not need', () => {
+  it('omits fixes that ordinary runs do not need', () => {
     assert.deepEqual(fixCommands({ ok: true, checks }), [['chaos', 'kernel', 'build']]);
   });
 
-  it('has what runs with an option need for whoever names it', () => {
+  it('returns the fixes for an option when that option is given', () => {
     const commands = fixCommands({ ok: true, checks }, '--driver containerlab');
     assert.deepEqual(commands, [['chaos', 'lab', 'containerlab']]);
   });
@@ -66,8 +66,8 @@ describe('findProgram', () => {
   });
 });
 
-describe('memoryDirectory', () => {
-  it('refuses more than any place has, with the command that gives it', () => {
+describe('requireMemoryDirectory', () => {
+  it('rejects a size that no directory can hold, and suggests a command', () => {
     assert.throws(() => memoryDirectory(2 ** 40), {
       code: 'cannot-run-here',
       hint: /mount -o remount,size=\d+M,exec \/dev\/shm/,
@@ -75,8 +75,8 @@ describe('memoryDirectory', () => {
   });
 });
 
-describe('the wall around the embedded kernel', () => {
-  it('is missed where the machine cannot make it', () => {
+describe('confinement check', () => {
+  it('fails when the machine cannot confine the kernel', () => {
     const said = [
       'Core dump limits :',
       'files are not confined: Function not implemented',

@@ -54,12 +54,12 @@ describe('kernels in the cache', () => {
   const cachedHere = (): number =>
     cached().filter(({ directory }) => directory.startsWith(cache)).length;
 
-  it('none where nothing was built', () => {
+  it('finds none in an empty cache', () => {
     assert.deepEqual(builtHere(), []);
     assert.equal(cachedHere(), 0);
   });
 
-  it('the newest of this recipe; those of another are left alone', () => {
+  it('lists the kernels of this recipe newest first, and ignores other recipes', () => {
     add({ digest: 'old', version: '7.9.1-1', seccomp: true });
     add({ digest: 'new', version: '7.10.1-1' });
     add({ digest: 'other', version: '9.9.9-1', recipe: 'another' });
@@ -89,7 +89,7 @@ describe('kernels in the cache', () => {
     assert.throws(() => builtKernels(), { code: 'usage', hint: 'use 7.3 or 6.12' });
   });
 
-  it('nothing half-made: a build that goes on is not a kernel', () => {
+  it('ignores unfinished builds', () => {
     mkdirSync(join(kernelCache(), 'build'), { recursive: true });
     mkdirSync(join(kernelCache(), 'abc.new'), { recursive: true });
     assert.deepEqual(builtHere(), []);

@@ -19,7 +19,7 @@ describe('the command line of the embedded kernel', () => {
     assert.ok(argv.slice(0, argv.indexOf('--')).includes('LIBMOUNT_FORCE_MOUNT2=always'));
   });
 
-  it('names no path of this machine but those that are the same everywhere', () => {
+  it('contains no machine-specific paths', () => {
     const line = guestArguments({ kernel, clock: 'warp', memoryMb: 2048, engine }).join(' ');
     const paths = line.match(/\/[\w./-]+/g) ?? [];
     const known =
@@ -28,21 +28,21 @@ describe('the command line of the embedded kernel', () => {
     assert.deepEqual(unknown, []);
   });
 
-  it('skips idle time in the warp clock only', () => {
+  it('skips idle time only with the warp clock', () => {
     const warp = guestArguments({ kernel, clock: 'warp', memoryMb: 64, engine });
     const real = guestArguments({ kernel, clock: 'real', memoryMb: 64, engine });
     assert.ok(warp.includes('time-travel=inf-cpu'));
     assert.ok(!real.some((word) => word.startsWith('time-travel')));
   });
 
-  it('asks an unpatched kernel for nothing that it does not know', () => {
+  it('passes no unsupported options to an unpatched kernel', () => {
     const packaged = { ...kernel, source: 'packaged', warp: false, seccomp: false } as const;
     const words = guestArguments({ kernel: packaged, clock: 'real', memoryMb: 64, engine });
     assert.ok(words.includes('uml_dir=/dev/null'));
     assert.ok(!words.includes('seccomp=on'));
   });
 
-  it('refuses words that the kernel would take apart', () => {
+  it('rejects arguments that the kernel would split', () => {
     for (const word of ['a b', 'a"b', '', 'a\nb', "it's"])
       assert.throws(
         () => guestArguments({ kernel, clock: 'warp', memoryMb: 64, engine: [word] }),
@@ -52,7 +52,7 @@ describe('the command line of the embedded kernel', () => {
 });
 
 describe('the seed of the embedded kernel', () => {
-  it('is hashed, so that neighbours have nothing in common', () => {
+  it('is hashed, so that consecutive seeds are unrelated', () => {
     const [one, two] = [1, 2].map((seed) =>
       BigInt(guestEnvironment('warp', seed)['UML_SEED'] ?? 0),
     );
@@ -62,7 +62,7 @@ describe('the seed of the embedded kernel', () => {
     assert.equal(guestEnvironment('warp', 1)['UML_SEED'], one.toString());
   });
 
-  it('is not given in the real clock, where nothing repeats anyway', () => {
+  it('is not set in real time, where runs do not repeat anyway', () => {
     assert.equal(guestEnvironment('real', 1)['UML_SEED'], undefined);
   });
 });

@@ -68,7 +68,7 @@ describe('finding the kernel source with apt', () => {
     });
   });
 
-  it('takes neither another series nor a release candidate', async () => {
+  it('accepts neither another series nor a release candidate', async () => {
     trustFixture();
     for (const name of ['7.3', '7.5']) {
       const message = `trixie has no package linux-source-${name}`;

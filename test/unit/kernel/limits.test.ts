@@ -12,8 +12,8 @@ const none = {
 };
 const large = { guestMemoryMb: 6144, memoryMb: 4100, processes: 908, openFiles: 1864 };
 
-describe('shortages', () => {
-  it('has none where nothing is limited', () => {
+describe('findShortages', () => {
+  it('returns none without limits', () => {
     for (const kernel of ['host', 'embedded'])
       for (const size of [USUAL_SIZE, large]) assert.deepEqual(shortages(size, kernel, none), []);
   });
@@ -28,19 +28,19 @@ describe('shortages', () => {
     [{ machineMemoryMb: 100 }, /512 MB of memory, but only 100 MB is available/, /--jobs/],
   ]; // prettier-ignore
   for (const [limit, what, fix] of cases)
-    it(`names ${Object.keys(limit).join()}, what is needed and how to raise it`, () => {
+    it(`reports the required amount and the fix for ${Object.keys(limit).join()}`, () => {
       const [found, ...others] = shortages(USUAL_SIZE, 'embedded', { ...none, ...limit });
       assert.deepEqual(others, []);
       assert.match(found.what, what);
       assert.match(found.fix, fix);
     });
 
-  it('takes what is just enough', () => {
+  it('accepts limits that are exactly sufficient', () => {
     const exact = { ...none, addressSpaceMb: 2112, fileMb: 2048, openFiles: 164, processes: 32 };
     assert.deepEqual(shortages(USUAL_SIZE, 'embedded', exact), []);
   });
 
-  it('asks for no file of memory on the host, and for descriptors of its engine', () => {
+  it("needs no memory file on the host kernel, but needs the engine's open files", () => {
     assert.deepEqual(shortages(large, 'host', { ...none, fileMb: 1 }), []);
     const [found] = shortages(large, 'host', { ...none, openFiles: 1024 });
     assert.match(found.what, /1864 open files, but ulimit -Hn allows only 1024/);

@@ -15,12 +15,12 @@ let tests = 0;
 /** Names that runs on this machine do not go by. */
 const purpose = () => `test ${process.pid} ${tests++}`;
 
-describe('takeCpu', function () {
+describe('reserveCpu', function () {
   before(function () {
     if (CPUS < 2) this.skip();
   });
 
-  it('gives each run a CPU of its own while there are enough', async () => {
+  it('gives each run an exclusive CPU while there are enough', async () => {
     const name = purpose();
     const places = await Promise.all(Array.from({ length: CPUS }, () => takeCpu(name)));
     assert.equal(new Set(places.map(({ cpu }) => cpu)).size, CPUS);
@@ -47,7 +47,7 @@ describe('takeCpu', function () {
     }
   });
 
-  it('is free again when its owner was killed', async () => {
+  it('frees a CPU when its owner is killed', async () => {
     const name = purpose();
     const code = `
       const { takeCpu } = await import(${JSON.stringify(module)});

@@ -31,7 +31,7 @@ describe('the kernel recipe', () => {
     assert.deepEqual(new Set(allPatches().map((path) => basename(path))), new Set(files));
   });
 
-  it('applies a patch that is marked "only" to its series alone', () => {
+  it('applies a patch that is marked "only" to just its series', () => {
     const hasBackport = (series: string): boolean =>
       recipePatches(series).some((path) => path.endsWith('pidfd-exit-status.only-6.12.patch'));
     assert.deepEqual(['6.12', '7.3'].map(hasBackport), [true, false]);
@@ -41,24 +41,24 @@ describe('the kernel recipe', () => {
     assert.throws(() => recipePatches('7.2'), /patch 0003 has 0 variants for Linux 7\.2/);
   });
 
-  it('says in each patch what it is for or what it changes', () => {
+  it('has a diff header in each patch', () => {
     for (const path of allPatches())
       assert.match(readFileSync(path, 'utf8'), /^--- a\/.*\n\+\+\+ b\//m, path);
   });
 
-  it('takes entropy from the seed alone', () => {
+  it('has no entropy source other than the seed', () => {
     const config = recipeConfig('lab');
     assert.match(config, /^CONFIG_UML_RANDOM=n$/m);
     assert.match(config, /^CONFIG_HW_RANDOM=n$/m);
   });
 
-  it('has all of the usual kernel in the full one, which is another build', () => {
+  it('includes the lab configuration in the full one, which has a different digest', () => {
     assert.ok(recipeConfig('full').startsWith(recipeConfig('lab')));
     assert.match(recipeConfig('full'), /^CONFIG_BPF_SYSCALL=y$/m);
     assert.notEqual(recipeDigest('full'), recipeDigest('lab'));
   });
 
-  it('names a build by recipe and source', () => {
+  it('derives the build digest from the recipe and the source', () => {
     assert.match(recipeDigest(), /^[0-9a-f]{16}$/);
     const digests = [
       ['a', '7.3.4-1'],

@@ -9,8 +9,8 @@ function shell(script: string): SandboxProcess {
   return new SandboxProcess(child.pid ?? 0, child, streams);
 }
 
-describe('eachLine', () => {
-  it('joins what arrives in pieces, strips CR, and keeps an unfinished last line', async () => {
+describe('onEachLine', () => {
+  it('joins chunks, strips CR, and keeps an unfinished last line', async () => {
     const stream = new PassThrough();
     const lines: string[] = [];
     eachLine(stream, (line) => lines.push(line));
@@ -21,8 +21,8 @@ describe('eachLine', () => {
   });
 });
 
-describe('a sandbox process', () => {
-  it('parts messages from noise and keeps messages for the first listener', async () => {
+describe('SandboxProcess', () => {
+  it('separates messages from other output, and buffers messages for the first listener', async () => {
     const sandbox = shell(`echo '{"n":1}'; echo words; echo oops >&2; echo '{"n":2}'; exit 3`);
     const exit = await sandbox.exited;
     const lines: string[] = [];
@@ -32,7 +32,7 @@ describe('a sandbox process', () => {
     assert.deepEqual(exit, { code: 3, signal: null, stall: null });
   });
 
-  it('passes on what the engine is told, once that speaks, and the end of it', async () => {
+  it("delivers queued lines after the engine's first message", async () => {
     const sandbox = shell('echo "{hello}"; while read line; do echo "{$line}"; done; echo "{end}"');
     const lines: string[] = [];
     const seen = new Promise<void>((resolve) => {
@@ -50,12 +50,12 @@ describe('a sandbox process', () => {
     sandbox.send('interrupt'); // to nobody: no error
   });
 
-  it('reports a signal that a shell in between turned into a number', async () => {
+  it('reports a signal that an intermediate shell turned into an exit code', async () => {
     const exit = await shell('sh -c "kill -SEGV $$"; exit $?').exited;
     assert.deepEqual(exit, { code: null, signal: 'SIGSEGV', stall: null });
   });
 
-  it('keeps a bounded amount of noise, the latest', async () => {
+  it('keeps only the end of long output', async () => {
     const sandbox = shell('yes 0123456789 | head -n 20000 >&2; echo the end >&2');
     await sandbox.exited;
     assert.ok(sandbox.output().length <= 64 * 1024);

@@ -19,8 +19,8 @@ describe('isStarved', () => {
     it(what, () => assert.equal(isStarved({ usedMs, wantsCpu }, silentMs, 30_000), expected));
 });
 
-describe('what the kernel answers when lab time stands still', () => {
-  it('names who ran most often, and where it was at last', () => {
+describe('KernelStatusSamples', () => {
+  it('names the most frequent process and its last location', () => {
     const answers = said(
       'running: comm=node pid=7 tgid=7 user-ip=0 at schedule+0x1',
       'running-stack: do_poll+0x2/0x3',
@@ -37,7 +37,7 @@ describe('what the kernel answers when lab time stands still', () => {
     );
   });
 
-  it('names the wires on which frames went round meanwhile, the busiest first', () => {
+  it('lists the wires on which frames circulated, busiest first', () => {
     const answers = said(
       'running: comm=swapper pid=0 tgid=0 user-ip=0 at x',
       ...['w1a 100', 'w2a 500', 'w2b 700', 'w12a 10', 'eth1 9000'].map(
@@ -50,11 +50,11 @@ describe('what the kernel answers when lab time stands still', () => {
     assert.deepEqual(answers.culprit().busiest, [12, 2]);
   });
 
-  it('says so when nobody answers', () => {
+  it('reports that the guest did not respond', () => {
     assert.match(said().culprit().culprit, /the guest did not respond/);
   });
 
-  it('knows how far lab time went', () => {
+  it('records the lab time of each sample', () => {
     assert.deepEqual(said('running-clock: 1200', 'running-clock: 1210').clockMs, [1200, 1210]);
   });
 });

@@ -58,7 +58,7 @@ describe('a run while the embedded kernel is being built', () => {
       assert.equal(await worth, waits);
     });
 
-  it('is refused at once where it would be with that kernel too', async () => {
+  it('is rejected immediately if the new kernel would not help', async () => {
     const noGuests = { what: 'no place for 2048 MB', fix: 'mount' };
     const asked: KernelAsked = { kernel: 'embedded', clock: 'auto' };
     await assert.rejects(isWorthWaiting(plain, asked, 0, { ...offers, noGuests }), {
@@ -66,7 +66,7 @@ describe('a run while the embedded kernel is being built', () => {
     });
   });
 
-  it('says why it is on the host', async () => {
+  it('explains why it uses the host kernel', async () => {
     const { kernel, why } = await chooseKernel(plain, auto, offers);
     assert.equal(kernel, 'host');
     assert.equal(why, 'the embedded kernel is still being built (42 %, about 7 min left)');

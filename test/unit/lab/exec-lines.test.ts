@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { runExecLines } from '../../../src/lab/exec-lines.ts';
 
-describe('exec lines of a lab file', () => {
+describe('runExecLines', () => {
   afterEach(() => mock.restoreAll());
 
-  it('that do not end are ended, and said to belong in the background', async () => {
+  it('kills a line that does not exit, and suggests running it in the background', async () => {
     let nowMs = 0;
     mock.method(performance, 'now', () => nowMs);
     const events = [];

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { boundFiles, readBinds, writeNodeFiles } from '../../../src/lab/node-files.ts';
 import type { TopologyNode } from '../../../src/lab/topology.ts';
 
-describe('lab/node-files', () => {
+describe('node files', () => {
   const root = mkdtempSync(join(tmpdir(), 'chaos-test-'));
   after(() => {
     rmSync(root, { recursive: true });
   });
 
-  it('a directory is there with all that is in it, and when nothing is', () => {
+  it('copies a directory with its contents, even if it is empty', () => {
     mkdirSync(join(root, 'lab/data/empty'), { recursive: true, mode: 0o755 });
     writeFileSync(join(root, 'lab/data/a.txt'), 'a');
     const node = {

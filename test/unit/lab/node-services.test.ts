@@ -3,10 +3,10 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { startServices } from '../../../src/lab/node-services.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('daemons of a node', () => {
+describe('node services', () => {
   const directory = scratch();
 
-  it('go on after a line of their configuration that they do not know, when they are started again too', async () => {
+  it('continues after an unknown configuration line, also on restart', async () => {
     const notices = [];
     let end;
     const node = {
@@ -63,7 +63,7 @@ describe('daemons of a node', () => {
     const service = { name, argv: [name], readyPath: null };
     const start = { services: [service], setUp: [], configure: [] };
     await startServices(node, start, { runDirectory, signal, onEvent: () => undefined });
-    assert.deepEqual(node.services[0].complaints(), [], 'it runs');
+    assert.deepEqual(node.services[0].complaints(), [], 'a running service has no warnings');
     over(end);
     const told = node.services[0].complaints();
     closeSync(netns);
@@ -86,7 +86,7 @@ describe('daemons of a node', () => {
     ['cmd', { code: 3, signal: null }, 'no', 'x cmd: exited (exit code 3): no'],
   ])
     // prettier-ignore
-    it(`that have ended by themselves: ${name}, ${end.signal ?? end.code}`, async () => {
+    it(`classifies the exit of ${name} with ${end.signal ?? end.code}`, async () => {
       assert.deepEqual(await toldOf(name, end, log), expected === undefined ? [] : [expected]);
     });
 });

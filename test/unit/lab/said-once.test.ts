@@ -5,8 +5,8 @@ const position = { file: 'a.clab.yml', line: 1, column: 1 };
 const notice = (node, message, more = {}) => ({ node, key: 'binds', message, position, ...more });
 const said = (notices) => saidOnce(notices).map(({ node, message }) => [node, message]);
 
-describe('notices of several nodes', () => {
-  it('are one of the lab, with the names of all, where they say the same', () => {
+describe('mergeEqualNotices', () => {
+  it('merges equal notices into one that lists the nodes', () => {
     const notices = [
       notice('a', 'no x'),
       notice('a', 'no y'),
@@ -20,7 +20,7 @@ describe('notices of several nodes', () => {
     ]);
   });
 
-  it('name the first of many', () => {
+  it('lists only the first nodes of many', () => {
     const many = Array.from({ length: 12 }, (_, k) => notice(`r${k}`, 'no x'));
     assert.deepEqual(said(many), [[undefined, 'no x (r0, r1, r2, r3, r4 and 7 more)']]);
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { LabStages, serveInStages } from '../../../src/lab/serve-node.ts';
 
-describe('nodes that wait for stages of others', () => {
+describe('startNodeInStages', () => {
   /** In which order nodes without daemons run their exec lines; each line takes as long as it says. */
   async function orderOf(nodes) {
     const stages = new LabStages();
@@ -25,7 +25,7 @@ describe('nodes that wait for stages of others', () => {
     return order;
   }
 
-  it('are not overtaken by those who wait for them while they wait themselves', async () => {
+  it('keeps a node waiting while the node that it waits for is still waiting', async () => {
     const wait = (node, until, before) => ({ waitFor: [{ node, until, before }] });
     const second = { name: 'second', ...wait('first', 'healthy', 'created') };
     const first = { name: 'first', takesMs: 30 };

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import type { LabContext } from '../../../src/lab/lab.ts';
 import { askedSysctls, isOfNetwork, setSysctl } from '../../../src/lab/set-sysctl.ts';
 
-describe('a sysctl of a node', () => {
+describe('node sysctls', () => {
   for (const key of ['net.ipv4.ip_forward', 'net/ipv4/conf/eth1.10/forwarding']) {
-    it(`may be set: ${key}`, () => {
+    it(`accepts ${key}`, () => {
       assert(isOfNetwork(key));
     });
   }
@@ -21,12 +21,12 @@ describe('a sysctl of a node', () => {
     'net/./x',
     '',
   ]) {
-    it(`is the machine's, or none: '${key}'`, () => {
+    it(`rejects the host-wide or invalid key '${key}'`, () => {
       assert(!isOfNetwork(key));
     });
   }
 
-  it('that climbs writes to no file, and is a notice', () => {
+  it('writes no file for a path with .., and logs a notice', () => {
     const directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
     try {
       const file = join(directory, 'file');
@@ -41,7 +41,7 @@ describe('a sysctl of a node', () => {
     }
   });
 
-  it('that the kernel has not is another notice where the lab file asks for it', () => {
+  it('uses a different notice key for a missing sysctl that the lab file sets', () => {
     const notices = [];
     const context = { onEvent: (event) => notices.push(event) };
     const ofImage = { sysctls: { 'net.of.image': '1', 'net.of.both': '1' } };

@@ -11,8 +11,8 @@ function accountOf(log: LedgerLog) {
   return ledgerAccount(log, { fromNs: 0, toNs: log.closedNs ?? 60 * S });
 }
 
-describe('the account of a ledger', () => {
-  it('finds every fault that was planted in 1,000 histories, and no other', () => {
+describe('computeLedgerStats', () => {
+  it('finds exactly the planted anomalies in 1,000 histories', () => {
     const found = new Map<Fault, number>();
     for (let seed = 1; seed <= 1000; seed += 1) {
       const fault = FAULTS[seed % FAULTS.length]!;
@@ -33,7 +33,7 @@ describe('the account of a ledger', () => {
     for (const fault of FAULTS.slice(1)) assert.ok((found.get(fault) ?? 0) > 150, fault);
   });
 
-  it('is a function of the event log', () => {
+  it('depends only on the event log', () => {
     const { log } = madeHistory(3, 'lost');
     const text = eventsOf(log).map((event) => JSON.stringify(event));
     const [read] = ledgerLogs(text.map((line) => JSON.parse(line)));
@@ -46,7 +46,7 @@ describe('the account of a ledger', () => {
   const content = (member: string, runs: string | null) =>
     ({ type: 'store-content', ledger: 'l', member, since: 0, t: 60 * S, records: runs === null ? null : { a: runs } }) as const; // prettier-ignore
 
-  it('knows nothing of what was never read back', () => {
+  it('classifies records as unknown when a member was not read', () => {
     const requests = [append(1, 1), append(2, 2), append(3, 3, 'failed')];
     const none = accountOf({ ledger: 'l', requests, contents: [], closedNs: 60 * S });
     assert.deepEqual([none.classes.acked, none.classes.unknown], [0, 3]);
@@ -58,7 +58,7 @@ describe('the account of a ledger', () => {
     assert.deepEqual([lacking.classes.lost, lacking.classes.unknown], [1, 2]);
   });
 
-  it('tells what was written without an answer from what was refused', () => {
+  it('distinguishes writes without a response from rejected writes', () => {
     const requests = [append(1, 1, 'unknown'), append(2, 2, 'unknown'), append(3, 3, 'failed')];
     const { classes, told } = accountOf({ ledger: 'l', requests, contents: [content('m1', '2')], closedNs: 60 * S }); // prettier-ignore
     assert.deepEqual(told, { acked: 0, failed: 1, unknown: 2 });
@@ -73,7 +73,7 @@ describe('the account of a ledger', () => {
     assert.deepEqual(outageOf(7 * S), { fromNs: 1 * S + 1, toNs: 5 * S + 1, isOpen: false });
   });
 
-  it('says who went on acknowledging after another one had taken over', () => {
+  it('names the member that kept acknowledging after another had taken over', () => {
     const late = (record: number, atS: number) => ({ ...append(record, atS), client: 'b', member: 'm2' }); // prettier-ignore
     const requests = [
       append(1, 1),
@@ -95,7 +95,7 @@ describe('the account of a ledger', () => {
     assert.deepEqual([proxied.lost?.count, proxied.lost?.divided], [3, null]);
   });
 
-  it('says who took what was lost, and when: not one that was down', () => {
+  it('reports which member acknowledged the lost records and when, excluding its downtime', () => {
     // m1 dies at 5 s and comes back at 12 s, m2 takes over from 7 s to 10 s
     const requests = Array.from({ length: 32 }, (_, i) => {
       const atS = i / 2;
@@ -113,8 +113,8 @@ describe('the account of a ledger', () => {
   });
 });
 
-describe('runs of numbers', () => {
-  it('keep order and repetitions', () => {
+describe('number ranges', () => {
+  it('preserve order and repetitions', () => {
     for (const numbers of [[], [7], [1, 2, 3, 9, 8, 8, 10], [2, 1]]) {
       assert.deepEqual(numbersOf(runsText(numbers)), numbers);
     }

@@ -64,20 +64,20 @@ const KNOWN: readonly { of: string; answer: 'yes' | 'no'; operations: Operation[
   },
 ];
 
-describe('linearizability of registers', () => {
+describe('register linearizability', () => {
   for (const { of, answer, operations } of KNOWN) {
-    it(`answers '${answer}': ${of}`, () => {
+    it(`returns '${answer}' for: ${of}`, () => {
       assert.equal(linearizability(operations), answer);
     });
   }
 
-  it('is judged by register', () => {
+  it('checks each register separately', () => {
     const other = read(null, 6, 7);
     assert.equal(linearizability([write(1, 0, 1), other]), 'no');
     assert.equal(linearizability([write(1, 0, 1), { ...other, register: 's' }]), 'yes');
   });
 
-  it('is not decided when the search would take too long', () => {
+  it('returns not-decided when the search would take too long', () => {
     const operations = Array.from({ length: 40 }, (_, i) => write(i, 0, 100));
     operations.push(read(-1, 0, 100));
     assert.equal(linearizability(operations, 1000), 'not-decided');
@@ -103,8 +103,8 @@ function anyHistory(seed: number): RegisterOperation[] {
   ];
 }
 
-describe('the smallest proof', () => {
-  it('is there exactly where the search finds no order, and is no smaller without any of its operations', () => {
+describe('findSmallestProof', () => {
+  it('finds a minimal proof exactly when the exhaustive search finds no order', () => {
     let broken = 0;
     for (let seed = 1; seed <= 3000; seed += 1) {
       const operations = anyHistory(seed);
@@ -119,7 +119,7 @@ describe('the smallest proof', () => {
     assert.ok(broken > 500 && broken < 2900, String(broken));
   });
 
-  it('is decided in a run of any length', () => {
+  it('handles very long histories', () => {
     // three clients write and read one register in turn, two hundred requests a second, for ten minutes
     const operations = Array.from({ length: 120_000 }, (_, i) => {
       const times: Times = [i * 5e6, i * 5e6 + 4e6];
@@ -131,7 +131,7 @@ describe('the smallest proof', () => {
     assert.equal(smallestProof([...operations.slice(0, -1), stale])?.length, 3);
   });
 
-  it('is a read of what nobody wrote, alone', () => {
+  it('returns only the read when its value was never written', () => {
     assert.deepEqual(smallestProof([write(1, 0, 1), read(7, 2, 3)]), [read(7, 2, 3)]);
   });
 });

@@ -17,7 +17,7 @@ describe('stale reads', () => {
     assert.deepEqual(verdict(old, write('b', 3, 8), read('a', 5, 9)), [0, 'yes']);
   });
 
-  it('allows a write that timed out to take effect late in a store without revisions', () => {
+  it('allows a write that timed out to take effect late in a database without revisions', () => {
     assert.deepEqual(verdict(timedOut(write('a', 1)), write('b', 3), read('a', 5)), [0, 'yes']);
   });
 
@@ -47,7 +47,7 @@ describe('stale reads', () => {
     assert.deepEqual(verdict(write('a', 1, 90), write('b', 3, 2), read('b', 5, 2)), [0, 'yes']);
   });
 
-  it('takes a read as evidence that a write without an answer took effect', () => {
+  it('treats a read as evidence that a write without a response took effect', () => {
     assert.deepEqual(verdict(timedOut(write('a', 1)), read('a', 2), write('b', 3), read('a', 5)), [
       1,
       'no',

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { groupsOf } from '../../../src/observe/joined.ts';
 
-describe('groupsOf', () => {
+describe('groupBySharedKeys', () => {
   const groups = (...words: readonly string[]) => groupsOf(words, (word) => [...word]);
 
-  it('puts together what shares a mark, in the order in which it came', () => {
+  it('groups items that share a key, in their original order', () => {
     assert.deepEqual(groups('ab', 'x', 'bc', 'y', 'xz'), [['ab', 'bc'], ['x', 'xz'], ['y']]);
   });
 
-  it('joins groups through one that has marks of both, which may come last', () => {
+  it('merges two groups through a later item that has keys of both', () => {
     assert.deepEqual(groups('a', 'b', 'c', 'ca'), [['a', 'c', 'ca'], ['b']]);
   });
 
-  it('leaves out what has no marks', () => {
+  it('skips items without keys', () => {
     assert.deepEqual(groups('', 'a', ''), [['a']]);
   });
 });

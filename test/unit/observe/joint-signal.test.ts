@@ -3,8 +3,8 @@ import { signalHistories } from '../../../src/check/signal-history.ts';
 import { SignalBoard } from '../../../src/engine/signal-board.ts';
 import { JointSignal } from '../../../src/observe/joint-signal.ts';
 
-describe('JointSignal', () => {
-  it('is unknown in the log from the earlier of two silences, whichever shows first', () => {
+describe('AggregateSignal', () => {
+  it('is unknown in the log from the earlier of two retractions, in either order', () => {
     const events = [];
     const log = { add: (t, event) => events.push({ t, ...event }) };
     const board = new SignalBoard(log, [{ path: 'core.up' }]);

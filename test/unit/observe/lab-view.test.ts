@@ -3,14 +3,14 @@ import { endpointName } from '../../../src/lab/topology.ts';
 import { bridgeNames, refuseLinks, refuseNodes, segments } from '../../../src/observe/lab-view.ts';
 import { lab } from './two-site-lab.ts';
 
-describe('bridgeNames', () => {
-  it('finds bridges by image, and nodes that make one', () => {
+describe('getBridgeNames', () => {
+  it('finds nodes with the bridge image, and nodes that create a bridge', () => {
     assert.deepEqual(bridgeNames(lab), ['sw-a', 'sw-b']);
   });
 });
 
-describe('segments', () => {
-  it('joins what bridges join, and nothing else', () => {
+describe('findLayer2Segments', () => {
+  it('merges only the links that bridges connect', () => {
     const found = segments(lab).map((ends) => ends.map(endpointName).join(' '));
     assert.deepEqual(found, [
       'fw-a:eth1 fw-b:eth1 client-a:eth1',
@@ -22,14 +22,14 @@ describe('segments', () => {
   });
 });
 
-describe('refuseLinks', () => {
+describe('validateLinkNames', () => {
   const refused = (text: string | string[]) => refuseLinks(text, lab, ['links']);
 
-  it('takes an id, an end, or two nodes or ends in any order', () => {
+  it('accepts an ID, an endpoint, or two nodes or endpoints in any order', () => {
     assert.equal(refused(['dci', 'sw-b:eth1', 'sw-b~sw-a', 'r2:eth3~r1:eth3']), undefined);
   });
 
-  it('names the candidates when it is not one link', () => {
+  it('lists the candidates for an ambiguous name', () => {
     assert.deepEqual(refused(['dci', 'r1~r2']), {
       message: "'r1~r2' is ambiguous: it matches 2 links",
       path: ['links', 1],
@@ -37,22 +37,22 @@ describe('refuseLinks', () => {
     });
   });
 
-  it('names a near link when there is none', () => {
+  it('suggests a similar name for an unknown link', () => {
     const { message, near, path } = refused('dcj') ?? {};
     assert.deepEqual([message, near, path], ["the lab has no link 'dcj'", 'dci', ['links']]);
     assert.equal(refused('quite-another-thing')?.near, undefined);
   });
 });
 
-describe('refuseNodes', () => {
+describe('validateNodeNames', () => {
   const isBridge = ({ name }: { name: string }) => (name === 'sw-a' ? 'a bridge' : undefined);
 
-  it('is silent about nodes that exist', () => {
+  it('accepts existing nodes', () => {
     assert.equal(refuseNodes(['r1', 'sw-a'], lab, ['nodes']), undefined);
     assert.equal(refuseNodes(undefined, lab, ['nodes']), undefined);
   });
 
-  it('says which one of a list does not, or will not do', () => {
+  it('reports the entry that is unknown or not allowed', () => {
     const { near, path } = refuseNodes(['r1', 'rl'], lab, ['nodes']) ?? {};
     assert.deepEqual([near, path], ['r1', ['nodes', 1]]);
     const refusal = { message: 'a bridge', path: ['from'] };

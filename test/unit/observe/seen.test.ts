@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { inOrder } from '../../../src/observe/seen.ts';
 
-describe('inOrder', () => {
-  it('drops what is unchanged, and never lets a signal go back in time', () => {
+describe('withMonotonicTime', () => {
+  it('drops unchanged values, and never dates a change before the previous one', () => {
     const log: unknown[] = [];
     const set = inOrder((...args) => {
       log.push(args);

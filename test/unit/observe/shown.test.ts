@@ -19,14 +19,14 @@ function picture(kind: string, params: object, values: Readonly<Record<string, s
   });
 }
 
-describe('what signals say of parts of a lab', () => {
-  it('who is master, by VRRP and by a floating address', () => {
+describe('diagram signals', () => {
+  it('label the VRRP master and the holder of a floating address', () => {
     const values = { 'x.holds["fw-a"]': 'false', 'x.holds["fw-b"]': 'true' };
     assert.deepEqual(picture('vrrp', { group: 51 }, values), ['fw-b: master']);
     assert.deepEqual(picture('address', { address: '10.0.0.1' }, values), ['fw-b: has 10.0.0.1']);
   });
 
-  it('where the root is, and which ports block', () => {
+  it('label the STP root and blocking ports', () => {
     const values = {
       'x.root': 'sw-a',
       'x.state["sw-a","eth1"]': 'forwarding',
@@ -35,7 +35,7 @@ describe('what signals say of parts of a lab', () => {
     assert.deepEqual(picture('stp', {}, values), ['sw-a: root', 'sw-b eth1: blocking']);
   });
 
-  it('who is whose neighbour', () => {
+  it('label the states of neighbors', () => {
     const values = { 'x.state["fw-a","fw-b"]': 'full', 'x.state["fw-b","fw-a"]': 'init' };
     assert.deepEqual(picture('ospf', { nodes: ['fw-a', 'fw-b'] }, values), [
       'fw-a fw-b: full',
@@ -47,18 +47,18 @@ describe('what signals say of parts of a lab', () => {
     ]);
   });
 
-  it('who leads a cluster, and who takes writes', () => {
+  it('label the cluster leader and the primary', () => {
     assert.deepEqual(picture('quorum', {}, { 'x.role["db-1"]': 'leader' }), ['db-1: leader']);
     assert.deepEqual(picture('replication', {}, { 'x.role["pg-a"]': 'primary' }), [
       'pg-a: primary',
     ]);
   });
 
-  it('which link is down', () => {
+  it('label a link that is down', () => {
     assert.deepEqual(picture('link', {}, { 'x.up["dci"]': 'false' }), ['dci: no carrier']);
   });
 
-  it('whether users are served', () => {
+  it('label the results of probes', () => {
     const ends = { from: 'client-a', to: '10.0.0.1' };
     assert.deepEqual(picture('icmp', ends, { 'x.ok': 'false' }), ['client-a 10.0.0.1: failing']);
     const ledger = { store: 'postgres', from: ['client-a', 'client-b'], to: 'pg-a' };

@@ -37,7 +37,7 @@ describe('listSignals', () => {
     );
   });
 
-  it('has the STP and OSPF instances that the lab can have', () => {
+  it('lists the STP and OSPF signal instances that are possible in the lab', () => {
     const paths = listSignals({
       topology: lab,
       observers: [

@@ -9,8 +9,8 @@ const pieces = [
   'constructor', '__proto__', 'ready', '+ 5s', 'only: ', 'flap: ', '\t', '\u2028', '\r\n', '😀',
 ]; // prettier-ignore
 
-describe('plan/any text', () => {
-  it('is planned, or refused with places inside of it: never a crash', () => {
+describe('planning a randomly edited scenario', () => {
+  it('succeeds or reports valid positions, and never crashes', () => {
     const edit = fc.record({
       at: fc.nat({ max: base.length }),
       removed: fc.nat({ max: 12 }),

@@ -242,7 +242,11 @@ export function plan(text: string, { topology: lab = topology, ...options }: Opt
 
 /** The base with one thing replaced. */
 export function changed(from: string, to: string): string {
-  assert.equal(base.split(from).length, 2, `'${from}' is not in the base once`);
+  assert.equal(
+    base.split(from).length,
+    2,
+    `'${from}' does not occur exactly once in the base scenario`,
+  );
   return base.replace(from, to);
 }
 
@@ -278,5 +282,5 @@ export function errorOf(text: string, options: Options = {}): ChaosError {
     if (error instanceof ChaosError) return error;
     throw error;
   }
-  assert.fail('it was not refused');
+  assert.fail('the scenario was not rejected');
 }

@@ -13,7 +13,7 @@ function formerNames(...entries: string[]): unknown[] {
 }
 
 describe('formerly', () => {
-  it('takes one name or a list', () => {
+  it('accepts one name or a list', () => {
     assert.deepEqual(formerNames('name: a, formerly: x', 'name: b, formerly: [y, z]'), [
       ['a', ['x']],
       ['b', ['y', 'z']],

@@ -28,15 +28,15 @@ ${timeline.map((line) => `  - { ${line}, black-hole: { link: a~b } }\n`).join(''
   return makePlan(readScenario(text, 's.yml'), lab, { seed: 1 });
 }
 
-describe('what is large', () => {
-  it(`may be a timeline of ${String(N)} steps`, () => {
+describe('large inputs', () => {
+  it(`plans a timeline of ${String(N)} steps`, () => {
     const { steps } = planOf(
       numbers(N).map((i) => `id: s${String(i)}, at: ${String(i)}s, for: 500ms`),
     );
     assert.equal(steps.length, N);
   });
 
-  it('may be a chain of as many steps, of which each waits for the next in the file', () => {
+  it('plans an equally long chain in which each step waits for the next one in the file', () => {
     const last = `id: s${String(N)}, at: 0s, for: 1s`;
     const chain = numbers(N).map(
       (i) => `id: s${String(i)}, after: s${String(i + 1)} + 1s, for: 1s`,
@@ -69,7 +69,7 @@ describe('what is large', () => {
       true,
     ],
   ] as const) {
-    it(`may be an expression of 5000 terms: ${what}`, () => {
+    it(`evaluates an expression of 5000 terms: ${what}`, () => {
       const [condition] = planOf(['id: a, at: 1s, for: 1s'], text).ready.that;
       assert(condition !== undefined);
       assert.equal(
@@ -81,7 +81,7 @@ describe('what is large', () => {
     });
   }
 
-  it('may be a lab of thousands of nodes', () => {
+  it('reads a lab with thousands of nodes', () => {
     const nodes = numbers(3000).map((i) => `    n${String(i)}: {exec: [echo ${String(i)}]}\n`);
     const links = numbers(2999).map(
       (i) => `    - endpoints: ['n${String(i)}:eth2', 'n${String(i + 1)}:eth1']\n`,

@@ -7,7 +7,7 @@ import { base, changed, plan } from './fixture.ts';
 
 const S = 1e9;
 
-describe('plan/make-plan', () => {
+describe('makePlan', () => {
   it('resolves the timeline, in ns since ready', () => {
     const { steps, longestNs, needs } = plan(base);
     assert.deepEqual(
@@ -22,20 +22,20 @@ describe('plan/make-plan', () => {
     assert.deepEqual(needs, { netem: true });
   });
 
-  it('knows how long it has to be watched for its checks', () => {
-    assert.equal(plan(base).watchUntilNs, 475 * S, 'the window of the last measure');
+  it('computes how long the run must be observed for its checks', () => {
+    assert.equal(plan(base).watchUntilNs, 475 * S, 'ends with the window of the last measure');
     const text = `${base}  - { eventually: users-a.ok, of: deaf.end, within: 80s, hold: 20s }\n`;
     const made = plan(text);
     assert.equal(made.watchUntilNs, 575 * S);
     assert.equal(made.longestNs, 575 * S);
   });
 
-  it('is plain JSON', () => {
+  it('returns plain JSON', () => {
     const made = plan(base);
     assert.deepEqual(JSON.parse(JSON.stringify(made)), made);
   });
 
-  it('puts parameters in, and --set over them', () => {
+  it('substitutes parameters, with --set overriding the defaults', () => {
     const made = plan(base, { set: { loss: '50%', advert: '2s' }, seed: 7 });
     assert.deepEqual(made.steps[0]?.faults[0]?.params, { delay: 20e6, loss: 0.5 });
     const [check] = made.checks;
@@ -46,11 +46,11 @@ describe('plan/make-plan', () => {
     assert.equal(made.params['mode'], 'fast');
   });
 
-  it('is the same for the same input', () => {
+  it('returns the same plan for the same input', () => {
     assert.equal(JSON.stringify(plan(base)), JSON.stringify(plan(base)));
   });
 
-  it('flaps: on, off, on, ..., and ends off with the window', () => {
+  it('alternates a flap between on and off, and clears it at the end of the window', () => {
     const { steps } = plan(changed('for: 1m, flap', 'for: 15s, flap'));
     assert.deepEqual(
       steps[1]?.active.map(({ fromNs, toNs }) => [fromNs / S - 340, toNs / S - 340]),
@@ -64,7 +64,7 @@ describe('plan/make-plan', () => {
     assert.deepEqual(cut?.at(-1), { fromNs: 346 * S, toNs: 347 * S });
   });
 
-  it('repeats: each repetition is a step and a window', () => {
+  it('makes each repetition a separate step and window', () => {
     const text = changed(
       'for: 1m, flap: { on: 2s, off: 4s }',
       'for: 10s, times: $n, every: 1m',
@@ -79,7 +79,7 @@ describe('plan/make-plan', () => {
         ['flapping[3]', 460],
         ['deaf', 500],
       ],
-      'after: flapping is after the last',
+      'a step after a repeated step starts after its last repetition',
     );
     const [check] = made.checks;
     assert.ok(check?.form === 'always');
@@ -114,7 +114,7 @@ describe('plan/make-plan', () => {
       });
     }
 
-    it('fault, where there is one step', () => {
+    it('resolves fault when there is exactly one step', () => {
       const one = base
         .replace(/ {2}- \{ id: flapping.*\n.*\n/, '')
         .replace('during: bursts + 10s', 'during: fault');
@@ -126,7 +126,7 @@ describe('plan/make-plan', () => {
       );
     });
 
-    it('each step makes a measure and a check a step', () => {
+    it('expands each step to one measure and one check per step', () => {
       const made = plan(changed('during: bursts + 10s', 'during: each step + 5s'));
       assert.deepEqual(
         made.measures.map(({ name }) => name),
@@ -143,7 +143,7 @@ describe('plan/make-plan', () => {
     });
   });
 
-  it('makes every form of expectation and of measure', () => {
+  it('plans every form of check and measure', () => {
     const text = changed('dual-master: { time: gw.masters > 1, during: each step }', [
       'longest: { longest: gw.masters > 1 }',
       '  changes: { count: gw.masters }',
@@ -177,10 +177,10 @@ describe('plan/make-plan', () => {
     assert.equal(eventually.name, 'eventually users-a.ok');
     assert.equal(never.known, 'a bug upstream');
     assert.deepEqual(that.at, { of: 'ready', edge: 'start', offsetNs: 10 * S });
-    assert.equal(again?.name, 'that users-a.ok (2)', 'names of test cases are unique');
+    assert.equal(again?.name, 'that users-a.ok (2)', 'check names must be unique');
   });
 
-  it('leaves out what only: does not want', () => {
+  it('omits the entries that only: excludes', () => {
     const text = changed('id: deaf,', 'id: deaf, only: $loss > 50%,').replace(
       'name: one master,',
       'name: one master, only: $mode == slow,',
@@ -196,7 +196,7 @@ describe('plan/make-plan', () => {
   });
 
   describe('ready, recovery, settled', () => {
-    it('as written', () => {
+    it('uses the configured values', () => {
       const { ready, recovery, settled } = plan(base);
       assert.deepEqual([ready.withinNs, ready.holdNs], [60 * S, 5 * S]);
       assert.deepEqual(settled, ready.that);
@@ -205,7 +205,7 @@ describe('plan/make-plan', () => {
       assert.deepEqual([recovery.holdNs, recovery.atMostNs], [5 * S, 90 * S]);
     });
 
-    it('by default', () => {
+    it('applies the defaults', () => {
       const text = base
         .replace(/ready: .*\n/, 'ready: { that: users-a.ok }\n')
         .replace(/recovery: .*\n/, '');
@@ -219,14 +219,14 @@ describe('plan/make-plan', () => {
       });
     });
 
-    it('without anything to wait for', () => {
+    it('uses a fixed recovery time when there are no ready conditions', () => {
       const text = base.replace(/ready: .*\n/, '').replace(/recovery: .*\n/, '');
       const { ready, recovery, settled } = plan(text);
       assert.deepEqual([ready.holdNs, ready.that, settled], [0, [], []]);
       assert.deepEqual(recovery, { type: 'time', forNs: 10 * S });
     });
 
-    it('a time, and conditions of their own', () => {
+    it('accepts a recovery time and custom settled conditions', () => {
       const text = changed(
         'recovery: { until: ready, at-most: 90s }',
         'recovery: 60s\nsettled: [ready, gw.masters == 1]',
@@ -240,7 +240,7 @@ describe('plan/make-plan', () => {
     });
   });
 
-  it('reads when a probe is ok', () => {
+  it('parses the ok condition of a probe', () => {
     assert.deepEqual(plan(base).probes[0], {
       id: 'users-a',
       kind: 'udp',
@@ -264,11 +264,11 @@ describe('plan/make-plan', () => {
     });
   });
 
-  it('says where a step is written', () => {
+  it('records the source position of a step', () => {
     assert.deepEqual(plan(base).steps[1]?.position, { file: 's.yml', line: 15, column: 11 });
   });
 
-  it('takes faults of one step in one transaction', () => {
+  it('plans several faults in one step', () => {
     const text = changed(
       'black-hole: { link: dci, toward: west }',
       'faults: [{ black-hole: { link: dci } }, { impair: { link: fw-a~sw-a, delay: 4 * 5ms } }]',
@@ -291,7 +291,7 @@ describe('plan/make-plan', () => {
     assert.equal(step.describe, `${hole}; ${slow}`);
   });
 
-  it('lets two steps of a kind overlap where they combine', () => {
+  it('allows compatible steps to overlap', () => {
     const text = changed('after: bursts + 20s, for: 1m, flap', 'at: 30s, for: 1m, flap');
     assert.deepEqual(
       plan(text).steps.map(({ id }) => id),
@@ -300,7 +300,7 @@ describe('plan/make-plan', () => {
   });
 });
 
-describe('scenario/lab-environment', () => {
+describe('labEnvironment', () => {
   const environmentOf = (env: string, set: Record<string, string> = {}): unknown =>
     labEnvironment(readScenario(changed('ADVERT: $advert in s', env), 's.yml'), set);
   const cases: readonly (readonly [string, Record<string, string>, Record<string, string>])[] = [
@@ -315,26 +315,26 @@ describe('scenario/lab-environment', () => {
   }
 });
 
-describe('scenario/sweep', () => {
+describe('expandSweep', () => {
   const cells = (sweep: string, options: Parameters<typeof expandSweep>[1] = {}): unknown =>
     expandSweep(
       readScenario(sweep === '' ? base : `${base}sweep: ${sweep}\n`, 's.yml'),
       options,
     ).map(({ params, seed }) => [...Object.values(params), seed].join(' '));
 
-  it('is one cell where nobody sweeps', () => {
+  it('returns one run per seed without a sweep', () => {
     assert.deepEqual(cells(''), ['1']);
     assert.deepEqual(cells('', { seed: 9, set: { loss: '5%' } }), ['5% 9']);
     assert.deepEqual(cells('', { seeds: '3..5, 9' }), ['3', '4', '5', '9']);
   });
 
-  it('is the product, with the same seeds for each', () => {
+  it('returns every combination, each with the same seeds', () => {
     assert.deepEqual(cells('{ loss: [10%, 30%], n: 1..2, seeds: 1..2 }'), [
       '10% 1 1', '10% 1 2', '10% 2 1', '10% 2 2', '30% 1 1', '30% 1 2', '30% 2 1', '30% 2 2',
     ]); // prettier-ignore
   });
 
-  it('steps through a range without binary dust', () => {
+  it('steps through a range without floating-point errors', () => {
     assert.deepEqual(cells('{ loss: { from: 10%, to: 70%, step: 20% } }'), [
       '10% 1', '30% 1', '50% 1', '70% 1',
     ]); // prettier-ignore
@@ -343,7 +343,7 @@ describe('scenario/sweep', () => {
     ]); // prettier-ignore
   });
 
-  it('takes seeds and parameters from the command line instead', () => {
+  it('prefers seeds and parameters from the command line', () => {
     assert.deepEqual(
       cells('{ loss: [10%, 30%], seeds: 1..9 }', { set: { loss: '5%' }, seeds: '7' }),
       ['5% 7'],
@@ -371,7 +371,7 @@ describe('scenario/sweep', () => {
     ['{ seeds: ¶9007199254740992 }', /below 2\^53/],
   ];
   for (const [marked, message] of wrong) {
-    it(`refuses ${marked}`, () => {
+    it(`rejects ${marked}`, () => {
       const line = base.split('\n').length;
       const column = 'sweep: '.length + marked.indexOf('¶') + 1;
       assert.throws(
@@ -387,7 +387,7 @@ describe('scenario/sweep', () => {
     });
   }
 
-  it('refuses seeds of the command line as usage', () => {
+  it('rejects invalid command-line seeds as a usage error', () => {
     assert.throws(() => cells('', { seeds: 'x' }), { code: 'usage' });
     assert.throws(() => cells('', { seeds: '0..99999999' }), { code: 'usage' });
   });

@@ -74,7 +74,7 @@ describe('the direction of a measure', () => {
     });
   }
 
-  it('is the one that the scenario states', () => {
+  it('uses the direction that the scenario states', () => {
     assert.equal(directionOf('time', 'ping.ok', 'neither'), 'neither');
     assert.equal(directionOf('time', 'ping.ok', 'lower'), 'lower');
   });

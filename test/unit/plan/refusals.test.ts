@@ -165,7 +165,7 @@ const notYet: readonly (readonly [string, string, string, RegExp])[] = [
   ['images that it needs', 'recovery:', 'needs: { ¶images: [frr] }\nrecovery:', /'needs\.images' is not supported in this version/],
 ]; // prettier-ignore
 
-describe('plan/refusals', () => {
+describe('invalid scenarios', () => {
   for (const [group, cases] of Object.entries({ shape, meaning })) {
     describe(group, () => {
       for (const [name, from, to, message, more] of cases) {
@@ -179,7 +179,7 @@ describe('plan/refusals', () => {
     });
   }
 
-  describe('whole', () => {
+  describe('problems outside the replaced text', () => {
     for (const [name, text, message, more] of whole) {
       it(name, () => {
         const problem = problemAtMark(text);
@@ -190,7 +190,7 @@ describe('plan/refusals', () => {
     }
   });
 
-  describe('not yet', () => {
+  describe('unsupported features', () => {
     for (const [name, from, to, message] of notYet) {
       it(name, () => {
         const problem = problemAtMark(changed(from, to), 'not-yet');
@@ -200,7 +200,7 @@ describe('plan/refusals', () => {
     }
   });
 
-  it('reports everything at once, in the order of the file', () => {
+  it('reports all problems at once, in file order', () => {
     const text = base.replace('dci, delay', 'dcii, delay').replace('group: 51', 'gruop: 51');
     const lines = errorOf(text).problems.map(({ position }) => position.line);
     assert.deepEqual(lines, [9, 9, 14]);
@@ -216,7 +216,7 @@ describe('plan/refusals', () => {
     ['a parameter that is no choice', { set: { mode: 'slwo' } }, /one of fast, slow/],
   ];
   for (const [name, given, message] of options) {
-    it(`refuses ${name}`, () => {
+    it(`rejects ${name}`, () => {
       const error = errorOf(base, given);
       assert.equal(error.code, 'usage');
       assert.match(error.message, message);

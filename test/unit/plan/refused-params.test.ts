@@ -299,7 +299,7 @@ const places: readonly (readonly [readonly Case[], (entry: string) => string])[]
   [faults, (entry) => `${HEAD}timeline: [{ id: it, at: 1s, for: 1s, ${entry} }]\n`],
 ];
 
-describe('what a kind refuses is shown where it stands', () => {
+describe('the position of a parameter that a kind rejects', () => {
   for (const [cases, scenarioOf] of places) {
     for (const [kind, written, message, where = lab] of cases) {
       it(`${kind}: ${written}`, () => {

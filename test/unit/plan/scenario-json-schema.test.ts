@@ -4,14 +4,14 @@ import { scenarioJsonSchema } from '../../../src/plan/scenario-json-schema.ts';
 import { readYaml } from '../../../src/scenario/yaml.ts';
 import { base, changed, kinds } from './fixture.ts';
 
-describe('plan/scenario-json-schema', () => {
+describe('scenarioJsonSchema', () => {
   const validate = new Ajv2020({ strict: false }).compile(scenarioJsonSchema(kinds));
   const errorsOf = (text: string): readonly string[] => {
     validate(readYaml(text, 's.yml').value);
     return (validate.errors ?? []).map(({ instancePath, keyword }) => `${instancePath} ${keyword}`);
   };
 
-  it('takes a good scenario', () => assert.deepEqual(errorsOf(base), []));
+  it('accepts a valid scenario', () => assert.deepEqual(errorsOf(base), []));
 
   const wrong: readonly (readonly [string, string, string])[] = [
     ['delay: 20ms', 'delay: 20', '/timeline/0/impair/delay type'],
@@ -24,7 +24,7 @@ describe('plan/scenario-json-schema', () => {
     ['min: 0%', 'mim: 0%', '/params/loss additionalProperties'],
   ];
   for (const [from, to, error] of wrong) {
-    it(`underlines ${to}`, () => {
+    it(`rejects ${to}`, () => {
       const errors = errorsOf(changed(from, to));
       assert.ok(errors.includes(error), errors.join('\n'));
     });

@@ -54,8 +54,8 @@ expect:
   - { name: dual master stays within budget, always: gw.masters <= 1, during: bursts + 10s, budget: { longest: 4 * $advert, total: 20s, episodes: 5 } }
 `;
 
-describe('plan/shipped', () => {
-  it('plans the example of the language, with the real kinds', () => {
+describe('bundled scenarios', () => {
+  it('plans the reference example with the real kinds', () => {
     const plan = planOf(example, 'example.yml', { advert: '2s' });
     assert.deepEqual(
       plan.steps.map(({ describe }) => describe),
@@ -80,7 +80,7 @@ describe('plan/shipped', () => {
   }
 });
 
-describe('the answers of shipped scenarios', () => {
+describe("the answers of bundled scenarios", () => {
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.yml'))) {
     const plan = planOf(readFileSync(join(directory, file), 'utf8'), file);
     const figures = (value: (form: string) => number | boolean): ReturnType<typeof answerOf> => {
@@ -94,7 +94,7 @@ describe('the answers of shipped scenarios', () => {
       return answerOf(plan, { outcome: 'fail', measures });
     };
 
-    it(`${file} asks a question, and has a sentence for any figures`, () => {
+    it(`${file} asks a question, and has an answer for zero and non-zero values`, () => {
       assert.match(questionOf(plan.about), /\?$/);
       const [nothing, much] = [figures(() => 0), figures(() => 12)];
       assert.ok(nothing !== undefined && much !== undefined);

@@ -36,7 +36,7 @@ function said(from: string, to: string): readonly string[] {
   return [];
 }
 
-describe('a slip', () => {
+describe('typos in a scenario', () => {
   for (const [from, to, at, how] of [
     ['for: 2s', 'for: 2 s', '7:30', /write 2s$/],
     ['for: 2s', 'for: 2 seconds', '7:30', /write 2s$/],
@@ -55,7 +55,7 @@ describe('a slip', () => {
     ['{ until: ready, at-most: 9s }', 'ready', '8:11', /until: ready, at-most/],
     ['20/s', '20 pps', '4:46', /write 20\/s$/],
   ] as const) {
-    it(`is told once, with how to write it: ${to}`, () => {
+    it(`reports one error with the correct spelling: ${to}`, () => {
       const all = said(from, to);
       assert.equal(all.length, 1, all.join('\n'));
       assert(all[0]?.startsWith(`s.yml:${at}: `), all[0]);
@@ -63,11 +63,11 @@ describe('a slip', () => {
     });
   }
 
-  it('is none where nothing is wrong', () => {
+  it('reports nothing for a valid scenario', () => {
     assert.deepEqual(said('for: 2s', 'for: 1m30s'), []);
   });
 
-  it('is a rate that the link itself has not, which the step says', () => {
+  it('notes in the step description that a rate exceeds the rate of the link', () => {
     const lab = readTopology(LAB, 'l.clab.yml', { environment: {}, directory: '/' });
     const describe = (rate: string): string => {
       const text = SCENARIO.replace(

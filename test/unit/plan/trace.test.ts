@@ -22,7 +22,7 @@ const files =
 const good = 'time in s,delay in ms,loss in %\n0,20,0\n1,50,10\n2,30,1\n';
 
 describe('a trace in a plan', () => {
-  it('is read by its name beside the scenario, a parameter too, and is then in the plan', () => {
+  it("is read relative to the scenario, also through a parameter, and embedded in the plan", () => {
     for (const trace of ['a.csv', '$file', '{ file: a.csv, at-end: loop }']) {
       const made = plan(scenario('3s', trace), { kinds, files: files(good) });
       const [fault] = made.steps[0]?.faults ?? [];
@@ -33,7 +33,7 @@ describe('a trace in a plan', () => {
     }
   }); // prettier-ignore
 
-  it('says what is wrong in the file, at its place there', () => {
+  it('reports errors at their position in the trace file', () => {
     const text = good.replace('50,10', '50,x').replace('30,1', '30');
     const { code, problems } = errorOf(scenario('3s', 'a.csv'), { kinds, files: files(text) });
     assert.equal(code, 'invalid');
@@ -46,7 +46,7 @@ describe('a trace in a plan', () => {
     );
   });
 
-  it('says that the file is not there, where it is named', () => {
+  it('reports a missing file at the reference in the scenario', () => {
     for (const trace of ['b.csv', '{ file: b.csv }']) {
       const { problems } = errorOf(scenario('3s', trace), { kinds, files: files(good) });
       assert.deepEqual(
@@ -56,7 +56,7 @@ describe('a trace in a plan', () => {
     }
   });
 
-  it('refuses a step that is longer, unless it is said what comes then', () => {
+  it('rejects a step that is longer than the trace, unless at-end is set', () => {
     const { problems } = errorOf(scenario('4s', 'a.csv'), { kinds, files: files(good) });
     assert.match(problems[0]?.message ?? '', /impair would be active for 4s, which is too long/);
     assert.match(problems[0]?.hint ?? '', /at-end: hold/);
@@ -66,7 +66,7 @@ describe('a trace in a plan', () => {
     }
   });
 
-  it('refuses more edges than a run bears', () => {
+  it('rejects a step with too many changes', () => {
     const fast = 'time in ms,loss in %\n0,0\n1,1\n';
     const trace = '{ file: a.csv, at-end: loop }';
     const { problems } = errorOf(scenario('30s', trace), { kinds, files: files(fast) });

@@ -5,7 +5,7 @@ import { base, changed, plan } from './fixture.ts';
 const trapsIn = (text) => trapsOf(plan(text)).map(({ message }) => message);
 const expecting = (check) => `${base}  - { name: it, ${check} }\n`;
 
-describe('what asks for the state that ready established', () => {
+describe('conditions that ready already makes true', () => {
   const cases = [
     ['a recovery from the start of a fault on', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
     ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
@@ -14,7 +14,7 @@ describe('what asks for the state that ready established', () => {
     ['a trigger from the start of a fault on', changed('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
   ]; // prettier-ignore
   for (const [name, text, message] of cases) {
-    it(`is named: ${name}`, () => {
+    it(`warns about ${name}`, () => {
       assert.match(trapsIn(text).join('\n'), message);
     });
   }
@@ -32,7 +32,7 @@ describe('what asks for the state that ready established', () => {
     ]);
   });
 
-  it('is no trap after the fault, for something new, or with back', () => {
+  it('does not warn after the fault, for a new condition, or with back', () => {
     assert.deepEqual(trapsIn(base), []);
     assert.deepEqual(trapsIn(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')), []);
     assert.deepEqual(

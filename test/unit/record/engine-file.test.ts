@@ -3,7 +3,7 @@ import { engineFileText } from '../../../src/record/engine-file.ts';
 import { makeRun } from '../check/make-run.ts';
 
 describe('engine.json', () => {
-  it('is the same whatever people are told of the run', () => {
+  it('does not depend on the descriptive fields of the plan', () => {
     const { run } = makeRun({});
     const told = {
       ...{ about: 'another question', file: 'elsewhere.yml' },

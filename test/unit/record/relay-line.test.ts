@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { endOfRelay, readRelayLine, relayLines } from '../../../src/record/relay-line.ts';
 
-describe('record/relay-line', () => {
-  it('carries any bytes, in lines that a terminal takes', () => {
+describe('relay lines', () => {
+  it('carries arbitrary bytes in lines that fit a terminal', () => {
     const data = Buffer.from(Array.from({ length: 10_000 }, (_, k) => k % 256));
     const lines = relayLines(7, data);
     assert.ok(lines.every((line) => line.length < 2048 && /^[ -~]+$/.test(line)));
@@ -11,7 +11,7 @@ describe('record/relay-line', () => {
     assert.deepEqual(Buffer.concat(pieces.map((piece) => piece?.data ?? Buffer.of())), data);
   });
 
-  it('says when a conversation is over, and leaves other lines alone', () => {
+  it('parses the end of a connection, and ignores other lines', () => {
     assert.deepEqual(readRelayLine(`${endOfRelay(3)}`), { conversation: 3, data: null });
     assert.equal(readRelayLine('interrupt'), undefined);
   });

@@ -10,7 +10,7 @@ import { membersAt, packed, receiveArchive, sendArchive } from '../../../src/rem
 import { scratch } from '../../scratch.ts';
 import { connected } from './connected.ts';
 
-describe('files on their way to or from a lab host', () => {
+describe('file transfer to and from a lab host', () => {
   const { path } = scratch();
   const at = (...names) => join(path(), ...names);
   beforeEach(() => ['from', 'to'].forEach((name) => mkdirSync(at(name))));
@@ -20,7 +20,7 @@ describe('files on their way to or from a lab host', () => {
     return receiveArchive({ next: () => Promise.resolve(pieces.shift()) }, at('to'), options);
   }
 
-  it('arrive as they are, whatever their names and sizes', async () => {
+  it('preserves files with any name and size', async () => {
     const deep = at('from', 'ü'.repeat(100), 'a\nb');
     mkdirSync(deep, { recursive: true });
     for (const size of [0, 1, 512, 5_000_000])
@@ -37,7 +37,7 @@ describe('files on their way to or from a lab host', () => {
     assert.deepEqual(modes(at('to', 'x')), modes(at('from')));
   });
 
-  it('are refused when cut short or changed', async () => {
+  it('rejects a truncated or modified archive', async () => {
     writeFileSync(at('from', 'a'), randomBytes(100_000));
     const archive = (name) => buffer(packed(membersAt(at('from'), name)));
     await assert.rejects(receive((await archive('x')).subarray(0, 50_000)), /damaged/);
@@ -46,7 +46,7 @@ describe('files on their way to or from a lab host', () => {
     await assert.rejects(receive(changed), /damaged/);
   });
 
-  it('are not sent when one shrinks meanwhile', async () => {
+  it('fails when a file shrinks during the transfer', async () => {
     writeFileSync(at('from', 'a'), 'long');
     const members = [...membersAt(at('from'), 'x')];
     writeFileSync(at('from', 'a'), 'l');
@@ -63,7 +63,7 @@ describe('files on their way to or from a lab host', () => {
     ],
     'that nobody expects': () => [{ name: 'report.html' }],
   })) {
-    it(`have none ${what}`, async () => {
+    it(`rejects an entry ${what}`, async () => {
       const archive = pack();
       for (const head of heads()) archive.entry(head, '');
       archive.finalize();

@@ -7,8 +7,8 @@ import { relayWithHeartbeat } from '../../../src/remote/heartbeat.ts';
 import { linesOf } from '../../../src/remote/lines.ts';
 import { connected } from './connected.ts';
 
-describe('a channel to a lab host', () => {
-  it('gives what was sent before an error, then the error with its hint', async () => {
+describe('Channel', () => {
+  it('delivers the messages sent before an error, then throws the error with its hint', async () => {
     const { home, far } = await connected();
     far.send(null);
     far.close(new ChaosError('usage', 'no', { hint: 'yes' }));
@@ -16,13 +16,13 @@ describe('a channel to a lab host', () => {
     await assert.rejects(home.next(), { code: 'usage', message: 'no', hint: 'yes' });
   });
 
-  it('takes an end for no answer', async () => {
+  it('throws when the channel closes without a response', async () => {
     const { home, far } = await connected();
     far.close();
     await assert.rejects(home.next(), /closed the channel/);
   });
 
-  it('holds a sender back until it is heard, or the connection is gone', async () => {
+  it('blocks a sender until its data is read or the connection is lost', async () => {
     const { home, far, channels } = await connected();
     const large = 'x'.repeat(3 * 2 ** 20);
     home.send(large);
@@ -37,7 +37,7 @@ describe('a channel to a lab host', () => {
     assert.throws(() => channels.open('call', null), /gone/);
   });
 
-  it('has the same messages wherever beats fall into them', async () => {
+  it('delivers the same messages wherever heartbeats are inserted', async () => {
     const property = fc.asyncProperty(
       fc.array(fc.string({ unit: 'binary' })),
       fc.integer({ min: 1, max: 9 }),

@@ -35,7 +35,7 @@ describe('the answer of a scenario', () => {
     });
   }
 
-  it('says "at least" of what was not known all the time, and nothing where that decides', () => {
+  it('says "at least" for a partly unknown measure, and is absent if the unknown part decides the condition', () => {
     const inDoubt = (deaf: number) => {
       const { outcome, measures } = measured({ 'dual-master[deaf]': deaf, lost: 6 });
       return answerOf(planned, {
@@ -49,7 +49,7 @@ describe('the answer of a scenario', () => {
     assert.equal(inDoubt(5), 'One master, 6 % lost.');
   });
 
-  it('is not given by a run that proves nothing', () => {
+  it('is absent unless the run passed or failed', () => {
     const values = { 'dual-master[deaf]': 42, lost: 1 };
     assert.equal(answerOf(planned, measured(values, 'inconclusive')), undefined);
     assert.equal(answerOf(planned, measured(values, 'not-clean')), undefined);

@@ -17,8 +17,8 @@ function linesOf(log, texts, mask = ALL) {
   return daemonLines(pieces, ({ fromByte, toByte }) => whole.slice(fromByte, toByte), mask);
 }
 
-describe('lines of daemons', () => {
-  it('stand at the moment they were written, counted from ready', () => {
+describe('daemon log lines', () => {
+  it('have the time at which they were written, relative to ready', () => {
     const lines = linesOf('fw-a/keepalived.log', [
       [2e6, 'Tue Nov 14 22:13:20 2023: (users) Entering MASTER STATE\n'],
       [5_001_000_000, 'second\nthird\n'],
@@ -35,7 +35,7 @@ describe('lines of daemons', () => {
     ]);
   });
 
-  it('are put together where they are written in parts, within a letter too', () => {
+  it('are reassembled from several writes, even within a character', () => {
     const [half, rest] = ['gr\u00fc', '\u00dfe an r1'];
     const bytes = Buffer.from(half + rest);
     const log = bytes.toString('latin1');
@@ -50,7 +50,7 @@ describe('lines of daemons', () => {
     );
   });
 
-  it('lose the time stamps of their own clocks', () => {
+  it("have the daemon's own timestamp removed", () => {
     for (const stamp of [
       '2023/11/14 22:13:20 ',
       '[Tue Nov 14 22:13:20 2023] ',
@@ -62,7 +62,7 @@ describe('lines of daemons', () => {
     }
   });
 
-  it('of a daemon that prints without end are those near faults and violations', () => {
+  it('are limited to those near faults and violations if the log is too large', () => {
     const pieces = Array.from({ length: 1000 }, (_, i) => ({
       ...{ log: 'a/x.log', tMs: i * 1000, fromByte: i * 100, toByte: (i + 1) * 100 },
     }));
@@ -90,24 +90,24 @@ describe('lines of daemons', () => {
   });
 });
 
-describe('secrets in lines of daemons', () => {
+describe('secrets in daemon logs', () => {
   const run = (env, labText = '') => ({
     plan: { topology: { nodes: [{ name: 'db-1', kind: 'linux', image: 'postgres', env }] } },
     ...{ labText, scenarioText: '' },
   });
   const masked = (line, env, labText) => masker(secretsOf(run(env, labText)))(line);
 
-  it('values of variables are masked, whole words of them', () => {
+  it('masks the values of variables as whole words', () => {
     const env = { POSTGRES_PASSWORD: 'abc', GREETING: 'hello world' };
     assert.equal(masked('login with abc; hello world, abcd', env), 'login with ***; ***, abcd');
   });
 
-  it('values that say nothing stay, so that a line can be read', () => {
+  it('leaves trivial values unmasked, so that the line stays readable', () => {
     const env = { ADVERT: '1s', PEER: '10.0.0.2', PORT: '5432', ME: 'db-1', PIN: '12' };
     assert.equal(masked('db-1: 10.0.0.2:5432 for 1s, 12', env), 'db-1: 10.0.0.2:5432 for 1s, ***');
   });
 
-  it('passwords of configurations are masked, whatever they are made of', () => {
+  it('masks passwords from configuration files, including special characters', () => {
     assert.deepEqual(
       passwordsIn(`
         auth_pass s3cret
@@ -123,7 +123,7 @@ describe('secrets in lines of daemons', () => {
     assert.equal(masked('got x.y*z!', {}, "password: 'x.y*z'"), 'got ***!');
   });
 
-  it('a line that names a password itself is masked', () => {
+  it('masks a password that the line itself assigns', () => {
     assert.equal(masked('using password=hunter2 for r1', {}), 'using password=*** for r1');
   });
 });

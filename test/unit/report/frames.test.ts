@@ -17,13 +17,13 @@ const frame = (s: number, stage: 'in' | 'out', summary = 'hello', direction: 'a>
 const end: RunEvent = { t: 100 * S, type: 'phase', phase: 'tear-down' };
 const fates = (...events: RunEvent[]): string[] => frameStories([...events, end]).map(frameFate);
 
-describe('frameStories', () => {
-  it('is one story for a frame that entered and left, with the time that it took', () => {
+describe('matchFrameTransits', () => {
+  it('matches a frame that entered and left, and reports its delay', () => {
     assert.deepEqual(fates(frame(1, 'in'), frame(1.02, 'out')), ['delivered after 20 ms']);
     assert.deepEqual(fates(frame(1, 'in'), frame(1.0000005, 'out')), ['delivered']);
   });
 
-  it('knows which of several like frames was lost: the one after which none came out', () => {
+  it('matches a leaving frame with the last identical frame that entered', () => {
     const story = fates(frame(1, 'in'), frame(2, 'in'), frame(2.02, 'out'), frame(3, 'in'));
     assert.deepEqual(story, ['lost', 'delivered after 20 ms', 'lost']);
   });
@@ -37,16 +37,16 @@ describe('frameStories', () => {
     assert.deepEqual(story, ['lost', 'delivered', 'delivered']);
   });
 
-  it('does not take a frame that leaves much later for one that entered', () => {
+  it('does not match a frame that leaves much later', () => {
     assert.deepEqual(fates(frame(1, 'in'), frame(50, 'out')), ['lost', 'delivered']);
   });
 
-  it('says nothing of a frame whose leaving the capture may have missed', () => {
+  it('reports unknown delivery if a capture gap may have hidden the leaving frame', () => {
     const gap: RunEvent = { t: 6 * S, type: 'gap', source: 'capture', lost: 9, since: 5 * S };
     assert.deepEqual(fates(frame(4, 'in'), gap, frame(7, 'in')), ['delivery unknown', 'lost']);
   });
 
-  it('does not call lost what may have left where not all frames were written', () => {
+  it('reports unknown delivery if frames of that link were omitted from the log', () => {
     const { link, direction } = frame(1, 'in') as { link: string; direction: 'a>b' | 'b>a' };
     const at = { link, direction, stage: 'out' } as const;
     const leftOut: RunEvent = { t: 6 * S, type: 'frames-left-out', ...at, count: 9, since: 5 * S };
@@ -55,7 +55,7 @@ describe('frameStories', () => {
     assert.deepEqual(fates(frame(4, 'in'), elsewhere, frame(7, 'in')), ['lost', 'lost']);
   });
 
-  it('says nothing of a frame that may still be under way at the end', () => {
+  it('reports unknown delivery for a frame that may still be in transit at the end', () => {
     assert.deepEqual(fates(frame(99, 'in')), ['delivery unknown']);
   });
 
@@ -69,14 +69,14 @@ describe('frameStories', () => {
   };
   const completed: RunEvent = { t: 100 * S, type: 'run-ended', reason: 'completed' };
 
-  it('knows that a frame was lost which met a cut, however near the end', () => {
+  it('reports a frame as lost if the link was cut, even near the end', () => {
     const cut = [edge(95, 'on'), frame(99, 'in'), edge(99.5, 'off')];
     assert.deepEqual(fates(...cut, dose('cut', 9)), ['lost']);
     // something came through
     assert.deepEqual(fates(...cut, dose('cut', 8)), ['delivery unknown']);
   });
 
-  it('waits near the end for those frames alone that a fault can have held up', () => {
+  it('allows a long transit near the end only on links with a delaying fault', () => {
     const near = [frame(99, 'in'), frame(99.95, 'in')];
     assert.deepEqual(fates(...near, dose('loss', 3), completed), ['lost', 'delivery unknown']);
     assert.deepEqual(fates(...near, dose('delay', 9), completed), [
@@ -86,10 +86,10 @@ describe('frameStories', () => {
   });
 });
 
-describe('tracksOf', () => {
+describe('buildFrameTracks', () => {
   const { plan } = flakyWanRun(1).run;
 
-  it('counts what passed and what did not, on links with faults alone', () => {
+  it('counts delivered and lost frames, only on links with faults', () => {
     const elsewhere = { ...frame(5, 'in'), link: 'core' } as RunEvent;
     const events = [frame(1, 'in'), frame(1.02, 'out'), frame(2, 'in'), elsewhere, end];
     assert.deepEqual(tracksOf(frameStories(events), plan, 0), [
@@ -104,14 +104,14 @@ describe('tracksOf', () => {
     ]);
   });
 
-  it('does not take what nobody knows for passed', () => {
+  it('does not count unknown deliveries as delivered', () => {
     const [track] = tracksOf(frameStories([frame(1, 'out'), frame(99, 'in'), end]), plan, 0);
     assert.deepEqual(track?.passedMs, [1000]);
     assert.deepEqual(track.unknownMs, [99_000]);
     assert.equal(track.summary, '2 packets, 0 dropped, 1 unknown');
   });
 
-  it('draws every lost frame, however many passed', () => {
+  it('keeps every lost frame when delivered frames are sampled', () => {
     const many = Array.from({ length: 9000 }, (_, i) => frame(i / 100, 'out'));
     const [track] = tracksOf(frameStories([...many, frame(1, 'in', 'lost one'), end]), plan, 0);
     assert.deepEqual(track?.lostMs, [1000]);

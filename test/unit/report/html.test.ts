@@ -13,7 +13,7 @@ const page = { script: 'const x = 1; // </script>', style: 'p { color: red }' };
 const html = renderReports({ ...text, page }).files['report.html'] ?? '';
 
 describe('report.html', () => {
-  it('allows its own script and style by hash, and nothing else', () => {
+  it('allows only its own script and style, by hash', () => {
     const policy = /Content-Security-Policy" content="([^"]*)"/.exec(html)?.[1] ?? '';
     const inline = /<script>([^]*?)<\/script>/.exec(html)?.[1] ?? '';
     const hash = createHash('sha256').update(inline).digest('base64');
@@ -22,12 +22,12 @@ describe('report.html', () => {
     assert.doesNotMatch(policy, /unsafe|https?:|\*/);
   });
 
-  it('loads nothing from anywhere', () => {
+  it('loads no external resources', () => {
     assert.doesNotMatch(html, /\b(src|href)=/);
     assert.doesNotMatch(html, /@import|url\(/);
   });
 
-  it('is not left by what stands in the data', () => {
+  it("escapes data that would close the script element", () => {
     const run = { ...text.run, plan: { ...text.run.plan, about: '</script><script>alert(1)</script>\u2028' } };
     const nasty = renderReports({ ...text, run, page }).files['report.html'] ?? '';
     assert.equal(nasty.match(/<script/g)?.length, 2);
@@ -37,14 +37,14 @@ describe('report.html', () => {
     assert.equal(parsed.report.run.about, run.plan.about);
   }); // prettier-ignore
 
-  it('says the verdict without a script, too', () => {
+  it('shows the result without JavaScript', () => {
     assert.match(
       html,
       /<noscript>[^]*Fail: flaky-wan[^]*dual master stays within budget[^]*<\/noscript>/,
     );
   });
 
-  it('stays small however many events there were', () => {
+  it('stays small for a very large number of events', () => {
     const values: [number, number][] = [];
     for (let i = 0; i < 120_000; i += 1) values.push([i / 1200, i % 2]);
     const spec = { signals: { x: values, y: values }, checks: [always('x <= 1')] };
@@ -65,20 +65,20 @@ describe('lanes', () => {
     return lanesOf({ histories, plan: run.plan, report, span: { fromNs: 0, toNs: 100 * S } });
   };
 
-  it('begin at ready with what was held then', () => {
+  it('start at ready with the value at that time', () => {
     assert.deepEqual(lanes([[-5, 1], [-1, 2], [3, 4]])[0]?.steps, [0, 2, 3000, 4]); // prettier-ignore
   });
 
-  it('begin unknown where nothing was known', () => {
+  it('start as unknown if the signal has no value yet', () => {
     assert.deepEqual(lanes([[3, 4]])[0]?.steps, [0, null, 3000, 4]);
   });
 
-  it('leave out what nobody asked about and what never changed', () => {
+  it('omit unreferenced signals that never changed', () => {
     assert.deepEqual(lanes([[-1, 1]], false), []);
     assert.equal(lanes([[-1, 1], [5, 2]], false).length, 1); // prettier-ignore
   });
 
-  it('become buckets where there are more changes than a screen has columns', () => {
+  it('are reduced to buckets if there are too many changes', () => {
     const values: [number, number][] = [[-1, 7]];
     for (let i = 0; i < 24_000; i += 1) values.push([40 + i / 2400, i % 2]);
     values.push([60, 9]);
@@ -94,7 +94,7 @@ describe('lanes', () => {
 });
 
 describe('a lab that never became ready', () => {
-  it('shows its set-up, which lies before 0', () => {
+  it("shows its setup, which lies before time 0", () => {
     const spec = { signals: { x: [[-40, 0], [-20, 2]] }, endS: 0, ready: false, reason: 'never-ready', checks: [always('x <= 1')] } as const;
     const { run, events } = makeRun(spec);
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
@@ -106,11 +106,11 @@ describe('a lab that never became ready', () => {
   }); // prettier-ignore
 });
 
-describe('the table of several runs', () => {
+describe('the run table', () => {
   const reports = [1, 2].map((seed) => renderReports(flakyWanRun(seed)).report);
   const table = tableOf(reports);
 
-  it('says how much the runs differ', () => {
+  it('reports the variation between runs', () => {
     const dual = table.spread.find(({ measure }) => measure === 'dual-master[bursts]');
     const values = reports.map(
       (r) => r.measures.find((m) => m.name === 'dual-master[bursts]')?.value,
@@ -121,7 +121,7 @@ describe('the table of several runs', () => {
     assert.ok(Math.abs((dual.deviation ?? 0) - Math.abs((a ?? 0) - (b ?? 0)) / Math.SQRT2) < 1e-9);
   });
 
-  it('leaves a run out of the spread of a measure that it does not know', () => {
+  it('excludes a run from the statistics of a measure that it has no value for', () => {
     const [first] = reports;
     assert.ok(first);
     const measures = first.measures.map((measure) => ({ ...measure, value: null }));
@@ -130,7 +130,7 @@ describe('the table of several runs', () => {
     assert.equal(mixed.spread[0].deviation, null);
   });
 
-  it('leaves out what was measured of a run that was spoiled, or cut short, or had no fault', () => {
+  it('excludes the measures of runs with a slow host, an early end or an ineffective fault', () => {
     const [first] = reports;
     assert.ok(first);
     const others = [
@@ -143,19 +143,19 @@ describe('the table of several runs', () => {
     assert.deepEqual([...new Set(mixed.spread.map(({ n }) => n))], [1]);
   });
 
-  it('shows what turns text round as the reports do', () => {
+  it('replaces bidirectional control characters, as the reports do', () => {
     const turned = { ...table, scenario: 'flaky \u202Enaw' };
     for (const text of [tableHtml(turned, ''), tableMarkdown(turned), tableText(turned)]) {
       assert.match(text, /flaky \uFFFDnaw/u);
     }
   });
 
-  it('is a page without any script', () => {
+  it('renders a page without scripts', () => {
     assert.doesNotMatch(tableHtml(table, ''), /<script/);
     assert.match(tableHtml(table, ''), /seed 2/);
   });
 
-  it('links every run to its report, those first that did not pass', () => {
+  it('links every run to its report, with failed runs first', () => {
     const [first, second] = reports;
     assert.ok(first && second);
     const passed = { ...first, verdict: { ...first.verdict, outcome: 'pass' as const } };
@@ -166,7 +166,7 @@ describe('the table of several runs', () => {
     assert.match(tableMarkdown(linked), /\[seed 1\]\(<a%201\/report\.html>\)/);
   });
 
-  it('fits a terminal: a row for each measure, columns left out where there is no room', () => {
+  it('drops columns to fit the terminal width', () => {
     for (const width of [80, 60]) {
       const lines = tableText(table, width).split('\n');
       assert.ok(lines.every((line) => line.length <= width), lines.join('\n')); // prettier-ignore
@@ -183,7 +183,7 @@ describe('the table of several runs', () => {
     assert.doesNotMatch(tableText(table), /all parameter values/);
   });
 
-  it('counts the values of a measure that is no number', () => {
+  it('counts the values of a non-numeric measure', () => {
     const [first] = reports;
     const [measure] = first?.measures ?? [];
     assert.ok(first && measure);
@@ -194,7 +194,7 @@ describe('the table of several runs', () => {
     assert.match(tableText(tableOf(states)), /master {2}fw-a 2x, fw-b 1x/);
   });
 
-  it('is nothing for no runs', () => {
+  it('is empty if there are no runs', () => {
     assert.deepEqual(tableOf([]).rows, []);
   });
 });

@@ -29,36 +29,44 @@ const cases = suites.flatMap(({ testcase }) => testcase);
 const textOf = (one) => (typeof one === 'string' ? one : (one?.['#text'] ?? ''));
 
 /** What each of them takes of a case, as its source has it. */
-describe('junit.xml as its readers take it', () => {
-  it('GitLab: the text of a failure, and the link to its report from the only system-out', () => {
+describe('junit.xml in CI tools', () => {
+  it('gives GitLab the failure text, and the report link in a single system-out', () => {
     const failed = cases.filter(({ failure }) => failure !== undefined);
     assert.equal(failed.length, 2);
     for (const one of failed) {
       assert.ok(textOf(one.failure[0]).startsWith(`${answer}\n${one.failure[0]['@message']}\n`));
-      assert.equal(one['system-out'].length, 1, 'it takes several for a broken document');
+      assert.equal(
+        one['system-out'].length,
+        1,
+        'GitLab treats several system-out elements as a broken document',
+      );
       const [, path] = /\[\[ATTACHMENT\|(.+?)\]\]/.exec(textOf(one['system-out'][0])) ?? [];
       assert.equal(path, REPORT);
     }
   });
 
-  it('GitLab, mikepenz/action-junit-report, EnricoMi: the file that a case is shown at', () => {
+  it('gives GitLab, mikepenz/action-junit-report and EnricoMi the file of each case', () => {
     const files = cases.map((one) => one['@file']);
     // one outside of the project has no page there
     assert.deepEqual(new Set(files), new Set(['scenarios/flaky-wan.yml', undefined]));
     assert.equal(files.at(-1), undefined);
   });
 
-  it('dorny/test-reporter: suites with a name and a time, cases of their class', () => {
+  it('gives dorny/test-reporter suites with a name and a time, and cases with a matching class', () => {
     for (const suite of suites) {
       assert.ok(suite['@name'] !== '' && Number.isFinite(parseFloat(suite['@time'])));
       for (const one of suite.testcase) {
-        assert.equal(one['@classname'], suite['@name'], 'else it makes a group of it');
+        assert.equal(
+          one['@classname'],
+          suite['@name'],
+          'a different class name would become a separate group',
+        );
         assert.ok(Number.isFinite(parseFloat(one['@time'])));
       }
     }
   });
 
-  it('Jenkins: of what a passed case says the first and the last 500 characters', () => {
+  it('gives Jenkins the answer and the report path in the first and last 500 characters of a passed case', () => {
     for (const one of cases.filter((each) => !each.failure && !each.error && !each.skipped)) {
       const said = textOf(one['system-out'][0]);
       assert.ok(said.slice(0, 500).startsWith(answer));
@@ -66,7 +74,7 @@ describe('junit.xml as its readers take it', () => {
     }
   });
 
-  it('has the path of the report in each case of a run', () => {
+  it('includes the report path in every case of a run', () => {
     for (const one of suites[0].testcase) assert.ok(JSON.stringify(one).includes(REPORT));
   });
 });

@@ -31,7 +31,7 @@ function read(of: Report): { suite: Record<string, unknown>; cases: Case[] } {
 }
 
 describe('junit.xml', () => {
-  it('is a failure for fail, skipped for known, nothing for pass', () => {
+  it('reports a failed check as a failure and an expected failure as skipped', () => {
     const { suite, cases } = read(report);
     const kinds = cases.map((one) => [one['@name'], one.failure ? 'failure' : one.error ? 'error' : one.skipped ? 'skipped' : '']); // prettier-ignore
     assert.deepEqual(kinds, [
@@ -50,13 +50,13 @@ describe('junit.xml', () => {
     );
   });
 
-  it('tells the story of a failure: expected, observed, when, and what the wires said', () => {
+  it('describes a failure with the expected and observed values and the surrounding events', () => {
     const failure = read(report).cases[1]?.failure;
     assert.match(failure?.['#text'] ?? '', /expected: always gw\.masters <= 1 during bursts/);
     assert.match(failure?.['#text'] ?? '', /------ the violation begins/);
   });
 
-  it('has the seed as a property, and not in any name', () => {
+  it('puts the seed in a property, not in any name', () => {
     const { suite, cases } = read(report);
     const properties = (suite['properties'] as { property: Record<string, string>[] }).property;
     assert.ok(properties.some((one) => one['@name'] === 'seed' && one['@value'] === '1'));
@@ -64,18 +64,18 @@ describe('junit.xml', () => {
     assert.deepEqual(other.map((one) => one['@name']), cases.map((one) => one['@name'])); // prettier-ignore
   });
 
-  it('has what was set on the command line in the class name', () => {
+  it('puts the command-line parameters in the class name', () => {
     const varied = { ...report, run: { ...report.run, variant: ['loss=30%'] } };
     assert.equal(read(varied).cases[0]?.['@classname'], 'flaky-wan[loss=30%]');
   });
 
-  it('has the wall time of the run in its first case, which readers add up', () => {
+  it('assigns the whole wall-clock time to the first case', () => {
     const { suite, cases } = read({ ...report, run: { ...report.run, wallMs: 12_345 } });
     const times = cases.map((one) => (one as unknown as Record<string, string>)['@time']);
     assert.deepEqual([suite['@time'], ...new Set(times)], ['12.345', '12.345', '0.000']);
   });
 
-  it('tells cases apart as GitLab does: by letters and digits alone', () => {
+  it('keeps case names distinct after GitLab reduces them to letters and digits', () => {
     const names = ['loss < 5%', 'loss > 5%', 'loss = 5%', 'Wert größer', 'Wert größer'];
     const checks = report.checks.slice(0, names.length).map((check, i) => ({ ...check, name: names[i] ?? '' })); // prettier-ignore
     const keys = read({ ...report, checks }).cases.map((one) =>
@@ -84,7 +84,7 @@ describe('junit.xml', () => {
     assert.equal(new Set(keys).size, names.length + 1, keys.join('\n'));
   });
 
-  it('says the reason in the text as well: some show only that', () => {
+  it('repeats the reason in the element text, which is all that some tools show', () => {
     const reason = 'the lab never became ready: gw.masters == 1';
     const verdict = {
       ...{ outcome: 'inconclusive', checks: 'inconclusive', reason, details: [] },
@@ -105,7 +105,7 @@ describe('junit.xml', () => {
     }
   });
 
-  it('is an error for inconclusive', () => {
+  it('reports an inconclusive check as an error', () => {
     const checks = report.checks.map((check) => ({ ...check, outcome: 'inconclusive' as const, notes: ['never known'] })); // prettier-ignore
     const verdict = {
       outcome: 'inconclusive',
@@ -121,7 +121,7 @@ describe('junit.xml', () => {
     );
   });
 
-  it('is an error of the run itself for not clean, and for what spoiled every check', () => {
+  it('reports a failed cleanup or an invalid run as an error of the run case', () => {
     const verdict = {
       outcome: 'not-clean',
       checks: 'pass',
@@ -138,7 +138,7 @@ describe('junit.xml', () => {
     assert.equal(read({ ...report, verdict: spoiled }).cases[0]?.error?.['@message'], 'stall');
   });
 
-  it('survives what daemons print: control characters, markup, half a surrogate', () => {
+  it('handles control characters, markup and lone surrogates', () => {
     const nasty = 'a\u0000b\u001b[31m<c attr="1">&amp;]]>\ud800 \ufffe é 🙂\n\tend';
     const checks = report.checks.map((check) => ({ ...check, name: nasty, observed: nasty, excerpt: [nasty] })); // prettier-ignore
     const { cases } = read({ ...report, checks });

@@ -17,12 +17,12 @@ function sentencesOf(more: readonly RunEvent[]): readonly string[] {
   return reportsOf(more).report.ledgers?.flatMap(({ sentences }) => sentences) ?? [];
 }
 
-describe('the report of a ledger', () => {
+describe('the ledger report', () => {
   const reports = reportsOf(splitBrain());
   const lost =
     '500 of 1,700 acknowledged orders were lost: db-a accepted them (30 s to 79.9 s), while db-b accepted other writes starting at 40 s.';
 
-  it('begins with what was lost, for everybody', () => {
+  it('starts with a plain summary of the lost writes', () => {
     assert.deepEqual(sentencesOf(splitBrain()), [
       lost,
       'client-a could not write for the last 20.1 s.',
@@ -33,12 +33,12 @@ describe('the report of a ledger', () => {
     assert.match(reports.files['summary.md'] ?? '', /500 of 1,700 acknowledged orders were lost/);
   });
 
-  it('fits its schema', () => {
+  it('matches the schema', () => {
     assert.equal(reportSchema.safeParse(reports.report).success, true);
     assert.equal(reportsOf([]).report.ledgers, undefined);
   });
 
-  it('has a lane for each client, with what was lost later', () => {
+  it('has a lane for each client that marks the writes that were lost later', () => {
     const json = /<script id="data" type="application\/json">([^]*?)<\/script>/.exec(reports.files['report.html'] ?? '')?.[1]; // prettier-ignore
     const { lanes } = unpacked(JSON.parse(json ?? ''));
     const steps = lanes.map(({ name, steps: own }) => [name, ...own]);
@@ -48,7 +48,7 @@ describe('the report of a ledger', () => {
     ]);
   });
 
-  it('says what nobody knows', () => {
+  it('says when the loss is unknown', () => {
     const unread = splitBrain().map((event) =>
       event.type === 'store-content' ? { ...event, records: null, problem: 'refused' } : event,
     );

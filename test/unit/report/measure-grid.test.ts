@@ -15,8 +15,8 @@ const measure = (name: string): ReportMeasure => ({
   notes: [],
 });
 
-describe('measureGrid', () => {
-  it('puts what was taken of each step into one row', () => {
+describe('buildMeasureGrid', () => {
+  it('puts the per-step values of a measure into one row', () => {
     const grid = measureGrid(['d[a]', 'd[b]', 'e[b]', 'e[a]', 'f'].map(measure));
     assert.deepEqual(grid.steps, ['a', 'b']);
     assert.deepEqual(
@@ -29,12 +29,12 @@ describe('measureGrid', () => {
     assert.deepEqual(grid.others.map(({ name }) => name), ['f']); // prettier-ignore
   });
 
-  it('leaves a hole for a step of which it was not taken', () => {
+  it('leaves a cell empty for a step without that measure', () => {
     const grid = measureGrid(['d[a]', 'd[b]', 'e[b]', 'e[c]'].map(measure));
     assert.deepEqual(grid.rows.map(({ cells }) => cells.map((cell) => cell?.name)), [['d[a]', 'd[b]', undefined], [undefined, 'e[b]', 'e[c]']]); // prettier-ignore
   });
 
-  it('makes no row of one figure, nor of repeated steps like cut[1]', () => {
+  it('does not create a row for a single value', () => {
     const grid = measureGrid([measure('d[a]'), measure('x')]);
     assert.deepEqual(grid.rows, []);
     assert.equal(grid.others.length, 2);

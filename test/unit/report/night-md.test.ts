@@ -9,8 +9,8 @@ const answered = (outcome) => ({
   verdict: { ...report.verdict, outcome, answer: 'For 42 s', judgement: 'all 7 checks passed' },
 });
 
-describe('the summary of a night', () => {
-  it('has what did not pass first, then what could not run as it was said, then the rest', () => {
+describe('the batch summary', () => {
+  it('lists the runs that did not pass, then the errors of those that could not run, then the rest', () => {
     const text = nightMarkdown([
       { label: 'a seed 1', report: answered('pass'), path: 'reports/a/report.html' },
       { label: 'b seed 1', said: 'nft is missing\n  hint: ./setup' },
@@ -26,7 +26,7 @@ describe('the summary of a night', () => {
     assert.match(text, /\| ❌ \| c\\\|d seed 1 \| For 42 s \| Failed: "dual master stays/u);
   });
 
-  it('stays below 1 MiB with thousands of runs, and has room for what is there already', () => {
+  it('stays within the size limit with thousands of runs', () => {
     const entries = Array.from({ length: 10_000 }, (_, i) => ({
       ...{ label: `flaky-wan seed ${String(i)}`, path: `reports/night/${String(i)}/report.html` },
       report: answered(i % 2 === 0 ? 'fail' : 'pass'),

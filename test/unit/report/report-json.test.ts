@@ -15,39 +15,39 @@ describe('report.json', () => {
     ['of a run that was killed', { ...text, events: text.events.slice(0, 200_000), host: '' }],
     ['of a run without events', { ...text, events: '', host: '' }],
   ] as const) {
-    it(`agrees with the published schema: ${name}`, () => {
+    it(`matches the published schema: ${name}`, () => {
       const written = JSON.parse(renderReports(of).files['report.json'] ?? '') as unknown;
       assert.equal(validate(written), true, JSON.stringify(validate.errors));
       assert.doesNotThrow(() => reportSchema.parse(written));
     });
   }
 
-  it('is refused when a field is missing or unknown', () => {
+  it('is rejected by the schema if a field is missing or unknown', () => {
     const without: Partial<Report> = { ...report };
     delete without.digest;
     assert.equal(validate(without), false);
     assert.equal(validate({ ...report, extra: 1 }), false);
   });
 
-  it('measures lab time and wall time apart', () => {
+  it('reports lab time and wall-clock time separately', () => {
     assert.equal(report.run.durationMs, 497_000);
     assert.equal(report.run.wallMs, 13_790);
   });
 
-  it('keeps the parameters that were set, for tables and names', () => {
+  it('records the parameters that were set', () => {
     const command = ['chaos', 'run', 'x.yml', '--set', 'loss=30%', '--set=advert=1s'];
     const varied = renderReports({ ...text, run: { ...text.run, command } });
     assert.deepEqual(varied.report.run.variant, ['loss=30%', 'advert=1s']);
   });
 
-  it('says what was asked and what was measured of each fault', () => {
+  it('reports the configured and the measured effect of each fault', () => {
     const bursts = report.faults.find(({ id }) => id === 'bursts');
     assert.equal(bursts?.asked, 'delay 20ms ±5ms, loss 30% in bursts of 200ms');
     assert.match(bursts.measured, /loss 2\d\.?\d? % on sw-a:eth3 -> sw-b:eth3 \(n = 31204\)/);
     assert.deepEqual([bursts.startMs, bursts.endMs], [20_000, 320_000.09]);
   });
 
-  it('summarises each signal in the unit that people read', () => {
+  it('summarizes each signal in its display unit', () => {
     const rtt = report.signals.find(({ name }) => name === 'users-b.rtt');
     assert.equal(rtt?.unit, 'ms');
     assert.ok((rtt.summary.max ?? 0) > 40 && (rtt.summary.max ?? 0) < 42);
@@ -56,12 +56,12 @@ describe('report.json', () => {
     assert.match(masters?.summary.text ?? '', /^range 1 to 2, 16 changes, 1 at the end$/);
   });
 
-  it('notes what the lab did not honour, and that warp omits computing', () => {
+  it('notes substituted images, and that the warp clock excludes CPU time', () => {
     assert.match(report.notes.join('\n'), /Warp clock/);
     assert.match(report.notes.join('\n'), /core-a image: asked frr:10\.x, ran 8\.4\.4/);
   });
 
-  it('names the fault that was last in force where a violation came after it', () => {
+  it('names the last active fault if the violation started after it was cleared', () => {
     const ends = /"edge":"(?:off|end)","scheduled":[\d.]+,"from":[\d.]+,"to":[\d.]+/;
     const [start = ''] = text.events.split('\n').filter((line) => ends.test(line));
     const early = start.replaceAll(/"(t|scheduled|from|to)":[\d.]+/g, '"$1":30000000000');
@@ -73,7 +73,7 @@ describe('report.json', () => {
     assert.match(check?.excerpt[0] ?? '', after);
   });
 
-  it('has the excerpt of the first failing check alone', () => {
+  it('has an excerpt only for the first failed check', () => {
     const withExcerpt = report.checks.filter(({ excerpt }) => excerpt.length > 0);
     assert.deepEqual(withExcerpt.map(({ name }) => name), ['dual master stays within budget']); // prettier-ignore
     const lines = withExcerpt[0]?.excerpt ?? [];

@@ -9,7 +9,7 @@ const [check] = report.checks;
 const MIB = 2 ** 20;
 
 describe('summary.md', () => {
-  it('begins with the answer, and says what was made of the checks after it', () => {
+  it('starts with the answer, followed by the check results', () => {
     const verdict = {
       ...report.verdict,
       answer: 'Both were master for 42 s',
@@ -22,7 +22,7 @@ describe('summary.md', () => {
     );
   });
 
-  it('stays below 1 MiB, still has what failed, and says how much is left out', () => {
+  it('stays below 1 MiB, keeps the failures, and says how much was omitted', () => {
     const many = Array.from({ length: 2000 }, (_, i) => ({
       ...check,
       ...{ name: `check ${String(i)} ${'<é>'.repeat(300)}`, excerpt: [] },
@@ -37,10 +37,10 @@ describe('summary.md', () => {
     assert.ok(Buffer.byteLength(text) > MIB / 2);
     assert.match(text, /\| ❌ \| check 1999 /);
     assert.match(text, /^_\d+ more lines: see report\.html_$/mu);
-    assert.equal(text.match(/^````/gmu)?.length % 2, 0, 'a fence that is open');
+    assert.equal(text.match(/^````/gmu)?.length % 2, 0, 'a code fence is not closed');
   });
 
-  it('takes no name for markup, a mention, or the end of a fence', () => {
+  it('escapes markup, mentions and code fences in names', () => {
     const name = '# a|b\n::error::x @octocat #12 <img src=x> `c` [d](e) ~~f~~';
     const text = summaryMarkdown({
       ...report,
@@ -57,7 +57,7 @@ describe('summary.md', () => {
     assert.match(text, /^``````text\n`````\n/mu);
   });
 
-  it('has a chart of steps and of checks while they did not hold', () => {
+  it('has a chart of the steps and the check violations', () => {
     const lines = runGantt(report).split('\n');
     assert.ok(lines.includes('  section flapping'));
     const failed = lines.indexOf('  section the tree never loops');
@@ -68,7 +68,7 @@ describe('summary.md', () => {
     assert.equal(runGantt({ ...report, faults: [] }), '');
   });
 
-  it('charts any name, and never more than Mermaid draws', () => {
+  it("escapes names in the chart, and stays within Mermaid's size limit", () => {
     const [fault] = report.faults;
     const faults = Array.from({ length: 3000 }, (_, i) => ({
       ...{ ...fault, step: `a:b;c#d%%{x}\n"${String(i)}"`, startMs: i * 10, endMs: i * 10 + 5 },

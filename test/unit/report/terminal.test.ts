@@ -25,8 +25,8 @@ const passed = {
   },
 } as const;
 
-describe('the end of a run in the terminal', () => {
-  it('begins with the answer, and says it once', () => {
+describe('the terminal summary', () => {
+  it("starts with the answer, and prints it only once", () => {
     for (const [outcome, one] of [['FAIL', answered], ['PASS', passed]] as const) {
       const text = terminalSummary(one, plain);
       assert.equal(text.split('\n')[0], `${outcome}  Both were master for 42 s.`);
@@ -34,7 +34,7 @@ describe('the end of a run in the terminal', () => {
     }
   }); // prettier-ignore
 
-  it('has what failed whole, with what led to it, and the rest in a line', () => {
+  it('shows failed checks in full with their chains, and counts the others in one line', () => {
     const text = terminalSummary(answered, plain);
     assert.match(text, /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m); // prettier-ignore
     assert.match(
@@ -50,7 +50,7 @@ describe('the end of a run in the terminal', () => {
     assert.doesNotMatch(text, /one master again|Measures|Fault verification|margin/);
   });
 
-  it('of a pass has few lines, and that nobody felt a fault', () => {
+  it('is short for a pass, and mentions a fault that no traffic hit', () => {
     const text = terminalSummary(passed, plain);
     assert.ok(text.split('\n').length < 17, text);
     assert.match(
@@ -59,7 +59,7 @@ describe('the end of a run in the terminal', () => {
     );
   });
 
-  it('says loudly that what is known to fail has held', () => {
+  it('warns when an expected failure passes', () => {
     const note = 'this check now passes but is marked as an expected failure ("x")';
     const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const); // prettier-ignore
     assert.match(
@@ -68,7 +68,7 @@ describe('the end of a run in the terminal', () => {
     );
   });
 
-  it('always has what was wrong with the faults and the machine', () => {
+  it('always lists problems with the faults and the host', () => {
     const spoiled = {
       ...passed,
       dose: { outcome: 'unknown', problems: ['deaf: not counted'] },
@@ -80,13 +80,13 @@ describe('the end of a run in the terminal', () => {
     assert.match(text, /^note: core-a image: asked frr:10\.x, ran 8\.4\.4$/m);
   });
 
-  it('names a replay in the warp clock, and the command where a replay would be another run', () => {
+  it("suggests a replay for the warp clock, and the original command for real time", () => {
     assert.match(terminalSummary(report, plain), /^reproduce {2}chaos replay reports\/x$/m);
     const run = { ...report.run, clock: 'real', command: ['chaos', 'run', "it's $HOME.yml"] } as const;
     assert.match(terminalSummary({ ...report, run }, plain), /^reproduce {2}chaos run 'it'\\''s \$HOME\.yml'$/m); // prettier-ignore
   }); // prettier-ignore
 
-  it('has no escape sequence without colour, and the same words with it', () => {
+  it('has no escape sequences without color, and the same text with color', () => {
     for (const textOf of [terminalSummary, terminalDetails]) {
       const text = textOf(report, plain);
       const coloured = textOf(report, { ...plain, color: true });
@@ -96,7 +96,7 @@ describe('the end of a run in the terminal', () => {
     }
   });
 
-  it('says once why no check could be judged, and what the engine said', () => {
+  it("says once why no check could be evaluated, and includes the engine's message", () => {
     const { run } = flakyWanRun(1);
     const message = "node 'fw-a': service 'zebra' ended\nCould not lock pid_file";
     const ended = { t: 0, type: 'run-ended', reason: 'lab-failed', message };
@@ -109,7 +109,7 @@ describe('the end of a run in the terminal', () => {
     }
   });
 
-  it('lets nothing that a daemon or a scenario wrote steer the terminal', () => {
+  it('removes control characters that come from a daemon or a scenario', () => {
     const evil = 'x\u001b[2Jy\u009b1m\rz';
     const checks = report.checks.map((check) => ({
       ...{ ...check, name: evil, observed: evil, known: evil, notes: [evil] },
@@ -127,7 +127,7 @@ describe('the end of a run in the terminal', () => {
 });
 
 describe('summary.md', () => {
-  it('lets no name become markup', () => {
+  it('escapes markup in names', () => {
     const checks = report.checks.map((check) => ({ ...check, name: 'a|b <img src=x> `c` *d*' }));
     const text = summaryMarkdown({ ...report, checks });
     assert.match(text, /\| a\\\|b &lt;img src=x&gt; \\`c\\` \\\*d\\\* \|/);

@@ -5,7 +5,7 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const EVIL = 'a\u001b[31m\u0007\0\u009b1m\u202Eb';
 
-describe('texts of users in reports', () => {
+describe('user-supplied text in reports', () => {
   const text = flakyWanRun(1);
   const checks = text.run.plan.checks.map((check) => ({ ...check, name: `${check.name}${EVIL}` }));
   const run = {
@@ -18,7 +18,7 @@ describe('texts of users in reports', () => {
   const summary = terminalSummary(report, { color: false, reportPath: 'r.html' });
 
   for (const [name, written] of Object.entries({ ...files, terminal: summary })) {
-    it(`steer nothing: ${name}`, () => {
+    it(`contains no control characters in ${name}`, () => {
       assert.doesNotMatch(written, /[\0-\x08\x0b-\x1f\x7f-\x9f]/);
       if (name !== 'report.json') assert.doesNotMatch(written, /[\u202a-\u202e]/);
     });

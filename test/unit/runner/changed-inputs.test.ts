@@ -6,7 +6,7 @@ import { changedInputs } from '../../../src/runner/changed-inputs.ts';
 import { fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('the changed inputs of two runs', () => {
+describe('findChangedInputs', () => {
   const directory = scratch();
 
   /** Stores a run whose routers r1 and r2 each bind a directory with these files. */

@@ -30,7 +30,7 @@ describe('a compressed log', () => {
   const directory = scratch();
   const at = (name) => join(directory.path(), name);
 
-  it('is made of the plain one, which goes, and says the same', async () => {
+  it('replaces the plain log and has the same content', async () => {
     const text = lines(12_000);
     writeFileSync(at('events.ndjson'), text);
     await compressEvents(directory.path());
@@ -46,20 +46,20 @@ describe('a compressed log', () => {
     }
   });
 
-  it('is not made of a small one, nor of none', async () => {
+  it('is not created for a small or missing log', async () => {
     await compressEvents(directory.path());
     writeFileSync(at('events.ndjson'), lines(10));
     await compressEvents(directory.path());
     assert.deepEqual(readdirSync(directory.path()), ['events.ndjson']);
   });
 
-  it('counts for nothing while the plain one is there', () => {
+  it('is ignored while the plain log exists', () => {
     writeFileSync(at('events.ndjson'), lines(3));
     writeFileSync(at('events.ndjson.gz'), gzipSync(lines(2)).subarray(0, 30));
     assert.equal(readEventsFile(at('events.ndjson')).records.length, 3);
   });
 
-  it('may be of gzip(1), in several parts', () => {
+  it('can be a multi-member file from gzip(1)', () => {
     writeFileSync(at('events.ndjson'), lines(2000));
     assert.equal(spawnSync('gzip', [at('events.ndjson')]).status, 0);
     appendFileSync(at('events.ndjson.gz'), gzipSync(line(2000)));
@@ -68,7 +68,7 @@ describe('a compressed log', () => {
     assert.equal(digest, digestOf(lines(2001)));
   });
 
-  it('of any length is read by a thread, piece by piece', () => {
+  it('is read in chunks by a worker thread if it is large', () => {
     // what hardly compresses, in more pieces than there are places for them
     const text = Array.from({ length: 8000 }, (_, t) =>
       line(t, { said: randomBytes(600).toString('hex') }),
@@ -80,7 +80,7 @@ describe('a compressed log', () => {
     assert.deepEqual({ digest, damage }, { digest: digestOf(text), damage: undefined });
   });
 
-  it('that is cut off has what came before, and says so', () => {
+  it('returns the readable records and reports damage if it is truncated', () => {
     const packed = gzipSync(lines(12_000));
     writeFileSync(at('events.ndjson.gz'), packed.subarray(0, packed.length / 2));
     const { records, cut, damage } = readEventsFile(at('events.ndjson.gz'));
@@ -89,7 +89,7 @@ describe('a compressed log', () => {
     assert.match(damage, /events\.ndjson\.gz is damaged: unexpected end of file$/);
   });
 
-  it('that was changed says so, whatever text comes of it', () => {
+  it('reports damage if it was modified, regardless of the resulting text', () => {
     const packed = gzipSync(lines(5000));
     for (const place of [0.1, 0.9]) {
       const changed = Buffer.from(packed);
@@ -102,7 +102,7 @@ describe('a compressed log', () => {
     }
   });
 
-  it('with a wrong line in it is refused as a plain one is', () => {
+  it('is rejected like a plain log if it has an invalid line', () => {
     writeFileSync(at('events.ndjson.gz'), gzipSync(`${lines(3)}nothing\n${lines(3)}`));
     assert.throws(
       () => readEventsFile(at('events.ndjson.gz')),
@@ -111,7 +111,7 @@ describe('a compressed log', () => {
     );
   });
 
-  it('that would fill the memory is given up', () => {
+  it('is rejected if it would exhaust the memory', () => {
     // 300 MB of nothing, in parts
     const part = gzipSync(Buffer.alloc(30e6));
     writeFileSync(at('events.ndjson.gz'), Buffer.concat(Array.from({ length: 10 }, () => part)));
@@ -132,7 +132,7 @@ describe('a compressed log', () => {
     await assert.rejects(firstDifference(one, other), /events.ndjson.gz is damaged: /);
   });
 
-  describe('of a run', () => {
+  describe('in a run directory', () => {
     const { run, events, host } = flakyWanRun(1);
     beforeEach(() => {
       writeFileSync(at('run.json'), JSON.stringify(run));
@@ -140,14 +140,14 @@ describe('a compressed log', () => {
       writeFileSync(at('events.ndjson'), events);
     });
 
-    it('gives the same report, whoever has compressed it', async () => {
+    it('gives the same report as the plain log', async () => {
       const { report } = judge(directory.path());
       await compressEvents(directory.path());
       assert(!existsSync(at('events.ndjson')));
       assert.deepEqual(judge(directory.path()).report, report);
     });
 
-    it('that is damaged proves nothing', () => {
+    it('makes the run inconclusive if it is damaged', () => {
       const packed = gzipSync(events);
       rmSync(at('events.ndjson'));
       const changed = Buffer.from(packed);

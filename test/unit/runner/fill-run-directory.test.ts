@@ -18,7 +18,7 @@ import { isRunOf, fillRunDirectory } from '../../../src/runner/fill-run-director
 import { asUser } from '../../as-user.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('what a lab binds comes into the directory of a run', () => {
+describe('copying bound files into a run directory', () => {
   const scratchDirectory = scratch();
   const position = { file: 'a.clab.yml', line: 3, column: 5 };
   const topologyOf = (...sources) => ({
@@ -38,7 +38,7 @@ describe('what a lab binds comes into the directory of a run', () => {
       plan: { topology, checks: [] },
     });
 
-  it('with links that lead nowhere or in a circle as links, and without what is no file', () => {
+  it('keeps dangling and cyclic links as links, and skips special files', () => {
     const lab = join(scratchDirectory.path(), 'lab');
     mkdirSync(join(lab, 'conf/sites'), { recursive: true });
     writeFileSync(join(lab, 'common'), 'shared');
@@ -72,7 +72,7 @@ describe('what a lab binds comes into the directory of a run', () => {
     assert.equal(readlinkSync(join(there, 'sites/b')), '..');
   });
 
-  it('without runs where it is the directory of the lab, in which they lie', () => {
+  it('skips run directories inside a bound lab directory', () => {
     const lab = join(scratchDirectory.path(), 'all');
     mkdirSync(lab);
     writeFileSync(join(lab, 'a.clab.yml'), 'name: a');
@@ -84,7 +84,7 @@ describe('what a lab binds comes into the directory of a run', () => {
     }
   });
 
-  it('and tells a run of the same from one of other files, or of another plan', () => {
+  it('distinguishes a run with the same inputs from one with other files or another plan', () => {
     const lab = join(scratchDirectory.path(), 'lab');
     mkdirSync(lab);
     const path = join(lab, 'r1.conf');
@@ -105,7 +105,7 @@ describe('what a lab binds comes into the directory of a run', () => {
     assert.ok(!isSame());
   });
 
-  it('and keeps its modes, of directories that nobody writes to, too', () => {
+  it('keeps file modes, including those of read-only directories', () => {
     const closed = join(scratchDirectory.path(), 'closed');
     mkdirSync(closed);
     writeFileSync(join(closed, 'key'), 'k', { mode: 0o400 });
@@ -117,7 +117,7 @@ describe('what a lab binds comes into the directory of a run', () => {
     assert.deepEqual(modes, [0o555, 0o400]);
   });
 
-  it('for its owner alone, whoever may read what is in a closed directory', () => {
+  it('makes the copies private to the owner, even if the files are world-readable', () => {
     const closed = join(scratchDirectory.path(), 'closed');
     mkdirSync(closed, { mode: 0o700 });
     writeFileSync(join(closed, 'key'), 'k', { mode: 0o644 });
@@ -128,7 +128,7 @@ describe('what a lab binds comes into the directory of a run', () => {
     }
   });
 
-  it('but no file of more than 2 GiB', () => {
+  it('rejects a file larger than 2 GiB', () => {
     const path = join(scratchDirectory.path(), 'disk.qcow2');
     writeFileSync(path, '');
     truncateSync(path, 2 ** 31 - 1);
@@ -146,7 +146,7 @@ describe('what a lab binds comes into the directory of a run', () => {
     });
   });
 
-  it('or is refused at its node where this user may not read it', () => {
+  it('reports an unreadable file at the position of its node', () => {
     const secret = join(scratchDirectory.path(), 'secret');
     mkdirSync(secret);
     // whatever the umask

@@ -13,7 +13,7 @@ describe('HostLog', () => {
   });
   afterEach(() => rmSync(directory, { recursive: true }));
 
-  it('is sealed by its last record, and keeps no spare file', () => {
+  it('is sealed by its last record, and removes its reserve file', () => {
     const log = new HostLog(directory, () => 5);
     log.add({ type: 'started', argv: ['chaos'], pid: 1 });
     log.add({ type: 'interrupt', signal: 'SIGINT', second: false });

@@ -20,7 +20,7 @@ const { run } = flakyWanRun(1);
 const { report } = renderReports(flakyWanRun(1));
 const dayOf = (night) => `2026-12-${String(night).padStart(2, '0')}T01:00:00.000Z`;
 
-describe('keepNights', () => {
+describe('pruneBatches', () => {
   const directory = scratch();
   const at = (...below) => join(directory.path(), ...below);
   const keep = (nights) => {
@@ -45,7 +45,7 @@ describe('keepNights', () => {
     writeFileSync(at(path, 'report.json'), JSON.stringify({ ...report, run: own, verdict }));
   }
 
-  it('removes whole nights, with their tables, and keeps their figures', () => {
+  it('removes whole batches with their tables, and keeps their history', () => {
     for (const night of [1, 2, 3]) {
       for (const seed of [1, 2]) make(`n${String(night)}/flaky-wan-${String(seed)}`, night);
       writeFileSync(at(`n${String(night)}/table-flaky-wan.md`), 'a table');
@@ -61,7 +61,7 @@ describe('keepNights', () => {
     assert.deepEqual(keep(2).removed, []);
   });
 
-  it('keeps all of a night that has a command for each scenario', () => {
+  it('keeps a whole batch that consists of one command per scenario', () => {
     for (const night of [1, 2]) {
       for (const [minute, scenario] of ['a', 'b', 'c'].entries())
         make(`${scenario}${String(night)}`, night, { scenario, minute });
@@ -69,7 +69,7 @@ describe('keepNights', () => {
     assert.deepEqual(keep(1).removed, ['a1', 'b1', 'c1']);
   });
 
-  it('never takes a run for the old one whose place it has', () => {
+  it('does not remove a run that reuses the directory of an old run', () => {
     make('nightly/flaky-wan-1', 1);
     writeIndex(directory.path());
     make('nightly/flaky-wan-1', 2);
@@ -100,7 +100,7 @@ describe('keepNights', () => {
     assert.deepEqual(keep(1).removed, ['c']);
   });
 
-  it('leaves alone what is no run, files of others, and what links lead to', () => {
+  it('does not touch other directories, foreign files or link targets', () => {
     for (const night of [1, 2, 3]) make(`r${String(night)}`, night);
     writeFileSync(at('r1/notes.txt'), 'mine');
     mkdirSync(at('data'));
@@ -115,7 +115,7 @@ describe('keepNights', () => {
     assert.ok(existsSync(at('elsewhere/.hidden/run.json')));
   });
 
-  it('leaves a run that somebody writes to, or that is not undone yet', () => {
+  it('keeps a run that is in use or has changes to undo', () => {
     for (const night of [1, 2, 3]) make(`r${String(night)}`, night);
     mkdirSync(at('chaos-runs'), { mode: 0o700 });
     const acting = { runDirectory: at('r2'), runner: { pid: 1, startTicks: 1 }, engine: null };

@@ -21,7 +21,7 @@ const partsOfLines = (...lines: readonly string[]): readonly string[] =>
     ({ type, name }) => `${type} ${name}`,
   );
 
-describe('partsOfLab', () => {
+describe('findLabKernelParts', () => {
   const lines: readonly [string, readonly string[]][] = [
     ['ip link add link eth1 name eth1.10 type vlan id 10', ['link vlan']],
     ['ip l a bond0 type bond mode 802.3ad', ['link bond']],
@@ -63,7 +63,7 @@ describe('partsOfLab', () => {
   });
 });
 
-describe('the embedded kernel that a lab takes', () => {
+describe('chooseKernelConfig', () => {
   const configOf = (line: string): string => kernelConfigOf(lab({ exec: [line.split(' ')] }));
 
   for (const line of [
@@ -73,12 +73,12 @@ describe('the embedded kernel that a lab takes', () => {
     'mkfs.ext4 /data/disk',
     '/sbin/losetup -f disk',
   ])
-    it(`${line}: the full one`, () => assert.equal(configOf(line), 'full'));
+    it(`chooses the full kernel for ${line}`, () => assert.equal(configOf(line), 'full'));
 
   for (const line of ['ip vrf show', 'ip link add red type vrf table 10', 'tcpdump -i eth1 -d arp'])
-    it(`${line}: the usual one`, () => assert.equal(configOf(line), 'lab'));
+    it(`chooses the default kernel for ${line}`, () => assert.equal(configOf(line), 'lab'));
 
-  it('is the full one where Docker runs in it, and the usual one where Docker is elsewhere', () => {
+  it('chooses the full kernel only if Docker runs inside it', () => {
     const bare = lab({});
     assert.equal(kernelConfigOf(bare, { place: 'guest', why: '' }), 'full');
     assert.equal(kernelConfigOf(bare, { place: 'own', why: '' }), 'lab');

@@ -72,7 +72,7 @@ describe('the date of a lab', () => {
     }
   });
 
-  it('only names a certificate that is invalid at a date that the scenario chose', () => {
+  it('only warns about a certificate that is invalid at a date that the scenario chose', () => {
     const [{ message, otherLab }] = noticesOf(planOf('2033-01-01'));
     assert.match(message, /has expired at the lab's date, 2033-01-01.*valid until 2032-01-01/);
     assert.equal(otherLab, undefined);

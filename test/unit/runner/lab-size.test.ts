@@ -12,23 +12,23 @@ const lab = (counts, needs = { netem: false }) => ({
 });
 const guestOf = (...of) => labSizeOf(lab(...of)).guestMemoryMb;
 
-describe('labSizeOf', () => {
-  it('gives every usual lab the same guest: its size is part of what a run is', () => {
+describe('estimateLabSize', () => {
+  it('gives every typical lab the same guest memory, because the size affects the run', () => {
     for (const counts of [{}, { linux: 2 }, { frr: 60 }, { frr: 120, linux: 200 }, { etcd: 5 }])
       assert.equal(guestOf(counts), 2048, JSON.stringify(counts));
   });
 
-  it('gives more where the nodes take more, in steps', () => {
+  it('increases the memory in steps for larger labs', () => {
     assert.equal(guestOf({ frr: 180 }), 4096);
     assert.equal(guestOf({ frr: 300 }), 6144);
   });
 
-  it('gives what the scenario asks for, and no less than the images take', () => {
+  it('uses the requested memory, but not less than the images need', () => {
     assert.equal(guestOf({ linux: 2 }, { netem: false, memoryBytes: 4e9 }), 4096);
     assert.equal(guestOf({ frr: 300 }, { netem: false, memoryBytes: 1e9 }), 6144);
   });
 
-  it('never has less for a node more', () => {
+  it('never decreases when a node is added', () => {
     const counts = fc.record({ linux: fc.nat(400), frr: fc.nat(400), mariadb: fc.nat(20) });
     const grows = fc.property(counts, fc.constantFrom('linux', 'frr', 'mariadb'), (some, which) => {
       const [less, more] = [some, { ...some, [which]: some[which] + 1 }].map((c) =>
@@ -41,8 +41,8 @@ describe('labSizeOf', () => {
   });
 });
 
-describe('largest', () => {
-  it('is enough for each', () => {
+describe('maxLabSize', () => {
+  it('returns the maximum of each resource', () => {
     const [routers, hosts] = [lab({ frr: 200 }), lab({ linux: 2000 })].map(labSizeOf);
     const both = largest([routers, hosts]);
     for (const key of Object.keys(both))

@@ -54,7 +54,7 @@ describe('the history of a directory', () => {
 
   const reasons = (): string[] => readHistory(top).map(({ reason }) => reason);
 
-  it('has every run below it, the oldest first, and is a run itself', () => {
+  it('lists every run below the directory, oldest first, or the directory itself if it is a run', () => {
     addRun('b', 1, { reason: 'first' });
     addRun('loop/a', 2, { reason: 'second' });
     assert.deepEqual(reasons(), ['first', 'second']);
@@ -62,7 +62,7 @@ describe('the history of a directory', () => {
     assert.deepEqual([alone.directory, alone.report], ['', 'report.json']);
   });
 
-  it('reads reports of older versions, which say less: what is not known is not there', () => {
+  it('reads reports of older versions and omits their missing fields', () => {
     addRun('old', 1);
     const { answer: _, judgement: __, ...verdict } = report.verdict;
     const { invokedAt: ___, sources: ____, ...run } = report.run;
@@ -125,11 +125,11 @@ describe('the history of a directory', () => {
     assert.deepEqual([kept.value, kept.better], [measure.value, null]);
   });
 
-  it('says what is no directory', () => {
+  it('reports a directory that does not exist', () => {
     assert.throws(() => readHistory(at('nowhere')), /nowhere does not exist/);
   });
 
-  it('has runs that were killed, as what they are', () => {
+  it('lists a killed run as unfinished', () => {
     addRun('killed', 1, { judged: false });
     const [run] = readHistory(top);
     assert.equal(run.outcome, 'unfinished');
@@ -137,7 +137,7 @@ describe('the history of a directory', () => {
     assert.match(run.reason, /killed/);
   });
 
-  it('takes no half of a report, and none of another version, for a result', () => {
+  it('does not treat a truncated report or one of another version as a result', () => {
     addRun('cut', 1);
     truncateSync(at('cut/report.json'), 500);
     addRun('newer', 2);
@@ -150,7 +150,7 @@ describe('the history of a directory', () => {
     assert.match(runs[1].reason, /another version/);
   });
 
-  it('reads a report once, and again when it was written anew', () => {
+  it('reads a report only once, until it is rewritten', () => {
     addRun('a', 1, { reason: 'before' });
     writeIndex(top);
     // a line that says something else shows that the report is not opened
@@ -187,7 +187,7 @@ describe('the history of a directory', () => {
       },
     ],
   ] as const) {
-    it(`is the same when its file is ${what}, and goes on`, () => {
+    it(`returns the same runs and keeps working if the history file is ${what}`, () => {
       addRun('a', 1);
       addRun('b', 2);
       writeIndex(top);
@@ -204,7 +204,7 @@ describe('the history of a directory', () => {
     });
   }
 
-  it('keeps the figures of a run whose place a later one has taken, without a link', () => {
+  it('keeps the values of a replaced run, without a link', () => {
     addRun('same', 1, { reason: 'old' });
     writeIndex(top);
     addRun('same', 2, { reason: 'new' });
@@ -214,7 +214,7 @@ describe('the history of a directory', () => {
     );
   });
 
-  it('keeps them when a loop puts its old runs aside and removes them', () => {
+  it('keeps the values when a batch moves its old runs aside and removes them', () => {
     addRun('loop/x', 1, { reason: 'old' });
     writeIndex(top);
     mkdirSync(at('loop/previous'));
@@ -226,7 +226,7 @@ describe('the history of a directory', () => {
     assert.deepEqual(reasons(), ['old', 'new']);
   });
 
-  it('knows nothing more of a directory that somebody has deleted, and one that was moved once', () => {
+  it('drops a deleted run, and lists a moved run once', () => {
     addRun('deleted', 1);
     addRun('moved', 2);
     addRun('stays', 3);
@@ -241,7 +241,7 @@ describe('the history of a directory', () => {
     assert.doesNotMatch(readFileSync(historyFile(), 'utf8'), /deleted/);
   });
 
-  it('keeps figures of runs that are removed to make room', () => {
+  it('keeps the values of runs that are removed to save space', () => {
     addRun('old', 1);
     addRun('new', 2);
     keepFigures(top, ['old']);
@@ -255,7 +255,7 @@ describe('the history of a directory', () => {
     }
   });
 
-  it('goes on with a history that came without its runs, as CI keeps it from night to night', () => {
+  it('continues a history file that CI restored without its runs', () => {
     addRun('first', 1);
     addRun('second', 2);
     writeIndex(top);
@@ -270,7 +270,7 @@ describe('the history of a directory', () => {
     );
   });
 
-  it('says what could not run, as long as its file is there', () => {
+  it('keeps the record of a scenario that could not run', () => {
     addRun('a', 1);
     const invokedAt = '2026-11-21T02:00:00.000Z';
     writeIndex(top, [{ scenario: 'x', variant: [], seed: null, invokedAt, reason: 'no lab' }]);
@@ -291,14 +291,14 @@ describe('the history of a directory', () => {
     assert.equal(readHistory(top).length, 9);
   });
 
-  it("leaves somebody else's index.html as it is", () => {
+  it('does not overwrite an index.html that chaos did not create', () => {
     addRun('a', 1);
     writeFileSync(at('index.html'), '<!doctype html><title>my site</title>');
     assert.throws(() => writeIndex(top), /was not created by chaos/);
     assert.match(readFileSync(at('index.html'), 'utf8'), /my site/);
   });
 
-  it('leaves nothing half written behind', () => {
+  it('leaves no temporary file after a truncated history line', () => {
     addRun('a', 1);
     appendFileSync(historyFile(), '{"version":1,"run":{"id":"cut');
     writeIndex(top);

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readEventsFile } from '../../../src/runner/read-log-file.ts';
 
-describe('a log that is read piece by piece', () => {
-  it('has every record and the digest of its bytes, wherever the pieces end', () => {
+describe('readEventsFile', () => {
+  it('returns every record and the checksum, regardless of chunk boundaries', () => {
     const directory = mkdtempSync(join(tmpdir(), 'log-'));
     const path = join(directory, 'events.ndjson');
     // three pieces, with characters of several bytes at their ends

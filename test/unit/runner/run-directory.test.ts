@@ -49,12 +49,12 @@ describe('a run directory', () => {
       plan: { topology: {}, checks: [] },
     }) as unknown as RunFile;
 
-  it('is made, with its parents', () => {
+  it('is created with its parents', () => {
     assert.equal(prepareRunDirectory(join(base.path(), 'a/b')), join(base.path(), 'a/b'));
     assert(existsSync(join(base.path(), 'a/b')));
   });
 
-  it('that holds an earlier run loses that run, and nothing else', () => {
+  it('removes only the files of an earlier run', () => {
     for (const name of ['run.json', 'events.ndjson', 'mine.txt'])
       writeFileSync(join(base.path(), name), '');
     mkdirSync(join(base.path(), 'logs/a'), { recursive: true });
@@ -64,19 +64,19 @@ describe('a run directory', () => {
     assert(existsSync(join(base.path(), 'mine.txt')));
   });
 
-  it('that is a file, or below one, is refused', () => {
+  it('is rejected if it is a file or below a file', () => {
     writeFileSync(join(base.path(), 'file'), '');
     for (const name of ['file', 'file/run']) {
       assert.throws(() => prepareRunDirectory(join(base.path(), name)), { code: 'usage' });
     }
   });
 
-  it('that holds anything else is refused', () => {
+  it('is rejected if it contains other files', () => {
     writeFileSync(join(base.path(), 'thesis.tex'), '');
     assert.throws(() => prepareRunDirectory(base.path()), { code: 'usage' });
   });
 
-  it('keeps what nodes are told from other users, whatever the umask', () => {
+  it('keeps node configuration private, regardless of the umask', () => {
     const umask = process.umask(0);
     try {
       const directory = newDirectoryUnder(base.path(), 'run');
@@ -102,7 +102,7 @@ describe('a run directory', () => {
     }
   });
 
-  it('says whose run it is that may not be read', function () {
+  it('names the owner of a run that is not readable', function () {
     if (process.getuid?.() !== 0) this.skip();
     chmodSync(base.path(), 0o755);
     writeRunFile(base.path(), run('now'));
@@ -119,7 +119,7 @@ describe('a run directory', () => {
     });
   });
 
-  it('tells the engine nothing of where, when and by whom, not even in size', () => {
+  it('writes an engine.json that does not depend on paths, times or positions', () => {
     const at = (file: string, startedAt: string): string => {
       const position = { file, line: 3, column: startedAt.length };
       const plan = {
@@ -140,7 +140,7 @@ describe('a run directory', () => {
     assert.equal(whole.plan.file, 's.yml');
   });
 
-  it('is read again, or it is said what it is not', () => {
+  it('reads run.json back, and explains an invalid file', () => {
     assert.throws(() => readRunFile(base.path()), /is not a run directory/);
     writeFileSync(join(base.path(), 'run.json'), '{"schema": "chaos.run/1"');
     assert.throws(() => readRunFile(base.path()), /is not valid JSON; it may be truncated/);
@@ -162,7 +162,7 @@ describe('a run directory', () => {
     assert.equal(readRunFile(base.path()).startedAt, 'now');
   });
 
-  it('is gone when nothing was written there, and only then', () => {
+  it('is removed only if it is empty', () => {
     writeFileSync(join(newDirectoryUnder(base.path(), 'full'), 'run.json'), '');
     removeIfEmpty(newDirectoryUnder(base.path(), 'empty'));
     removeIfEmpty(join(base.path(), 'full'));
@@ -170,7 +170,7 @@ describe('a run directory', () => {
     assert.deepEqual(readdirSync(base.path()), ['full']);
   });
 
-  it('is one run at a time', () => {
+  it('can be locked by only one run at a time', () => {
     const lock = lockRunDirectory(base.path());
     assert.throws(() => lockRunDirectory(base.path()), {
       code: 'usage',
@@ -180,13 +180,13 @@ describe('a run directory', () => {
     lockRunDirectory(base.path())[Symbol.dispose]();
   });
 
-  it('gets whole reports, or none of that name', () => {
+  it('never contains a partially written report', () => {
     mkdirSync(join(base.path(), 'junit.xml'));
     assert.throws(() => writeReports(base.path(), judgedRun()), /EISDIR/);
     assert.deepEqual(readdirSync(base.path()), ['junit.xml', 'report.json']);
   });
 
-  it('has a name that is new', () => {
+  it('gets a unique name', () => {
     const parent = join(base.path(), 'reports');
     // of two runs that start in one second neither has the other's
     assert.equal(newDirectoryUnder(parent, 'x'), join(parent, 'x'));

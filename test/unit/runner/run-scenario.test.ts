@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { run } from '../../../src/runner/run-scenario.ts';
 
-describe('run refuses, in a message that says it all,', () => {
+describe('run() rejects with a complete message', () => {
   const refused: readonly [string, string, object, string, RegExp][] = [
     ['a name that is nearly one', 'two-node', {}, 'not-found', /did you mean two-nodes\?/],
     ['standard input, which is not its own', '-', {}, 'usage', /run\(TEXT\)/],

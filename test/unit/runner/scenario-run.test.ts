@@ -3,13 +3,13 @@ import { renderReports } from '../../../src/report/render-reports.ts';
 import { scenarioRun } from '../../../src/runner/scenario-run.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
-describe('what run gives', () => {
+describe('the result of run()', () => {
   const text = flakyWanRun(1);
   const rendered = renderReports(text);
   const made = (change = {}) =>
     scenarioRun({ ...rendered, directory: '/tmp/r/1', ...change }, '/tmp');
 
-  it('has a summary of what did not hold, and where there is more', () => {
+  it('has a summary with the failed checks and the report path', () => {
     const { summary, verdict, checks } = made();
     assert.equal(verdict.outcome, 'fail');
     assert.match(summary, /^FAIL {2}flaky-wan: /);
@@ -22,14 +22,14 @@ describe('what run gives', () => {
     assert.match(summary, /\nreproduce {2}chaos run .*\nreport {5}r\/1\/report\.json\n$/);
   });
 
-  it('has checks and measures by their names', () => {
+  it('returns checks and measures by name', () => {
     const result = made();
     const [check] = result.checks;
     assert.equal(result.check(check.name), check);
     assert.equal(result.measure('dual-master[bursts]'), 5.737);
   });
 
-  it('names the nearest for one that there is not', () => {
+  it('suggests a similar name for an unknown one', () => {
     const result = made();
     assert.throws(
       () => result.measure('dual-master[burst]'),
@@ -39,7 +39,7 @@ describe('what run gives', () => {
     assert.throws(() => result.check(`${result.checks[0].name}s`), /did you mean '/);
   });
 
-  it('has no figure of what is not known, or known in part', () => {
+  it('throws for a measure that is unknown or partly unknown', () => {
     const [first, ...others] = rendered.report.measures;
     const report = { ...rendered.report, measures: [{ ...first, value: null }, ...others] };
     assert.throws(
@@ -54,7 +54,7 @@ describe('what run gives', () => {
     );
   });
 
-  it('has neither of a run that proves nothing', () => {
+  it('throws for the checks and measures of an inconclusive run', () => {
     const cut = renderReports({ ...text, events: '', host: '' });
     const result = made(cut);
     assert.equal(result.verdict.outcome, 'inconclusive');

@@ -22,15 +22,15 @@ describe('the bound files of a stored run', () => {
     return storedRunChange(directory.path(), { ...run, sources });
   }
 
-  it('have changed when a script is no longer executable', async () => {
+  it('reports a script that is no longer executable', async () => {
     assert.match(await changeAfterChmod(0o644), /execute permissions/);
   });
 
-  it('have not changed in a copy with another umask', async () => {
+  it('accepts a copy made with another umask', async () => {
     assert.equal(await changeAfterChmod(0o700), undefined);
   });
 
-  it('are accepted from an older run, which does not record the executable files', async () => {
+  it('accepts an older run that did not record the executable files', async () => {
     assert.equal(await changeAfterChmod(0o644, { executables: undefined }), undefined);
   });
 });

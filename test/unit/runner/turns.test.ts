@@ -7,7 +7,7 @@ const nodes = Array.from({ length: 2 }, () => ({ mappedImage: 'frr' }));
 const plan = { needs: {}, topology: { nodes } } as never;
 const onRunningLab = { needs: {}, topology: { nodes, attached: { lab: 'x' } } } as never;
 
-describe('runs that a program asks for at once', () => {
+describe('Scheduler', () => {
   /** Which of them have their turn, after each of them that ends. */
   const follow = async (plans: readonly never[], machine) => {
     const turns = new Turns(() => machine);
@@ -35,7 +35,7 @@ describe('runs that a program asks for at once', () => {
   for (const [what, plans, machine, expected] of cases)
     it(what, async () => assert.deepEqual(await follow(plans, machine), expected));
 
-  it('wait no longer when they are interrupted, and leave their place to the next', async () => {
+  it('removes an interrupted run from the queue and starts the next one', async () => {
     const turns = new Turns(() => ({ cores: 1, freeMb: 2 ** 15 }));
     const first = await turns.take(plan, new Interrupts());
     const interrupts = new Interrupts();

@@ -10,7 +10,7 @@ describe('metrics.prom', () => {
   beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-metrics-'))));
   afterEach(() => rmSync(directory, { recursive: true }));
 
-  it('is written anew, and never over a file of others', () => {
+  it('is rewritten, but never replaces a file that chaos did not create', () => {
     const path = join(directory, 'metrics.prom');
     writeMetrics(directory, { runs: [] });
     writeMetrics(directory, { runs: [madeRun()] });

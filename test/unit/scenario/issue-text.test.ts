@@ -22,7 +22,7 @@ describe('messages for values that a schema rejects', () => {
     [z.string().min(1, 'its own message'), '', 'its own message'],
   ];
   for (const [schema, input, message] of cases) {
-    it(`says: ${message}`, () => {
+    it(`reports: ${message}`, () => {
       assert.equal(schema.safeParse(input, PLAIN_MESSAGES).error?.issues[0]?.message, message);
     });
   }

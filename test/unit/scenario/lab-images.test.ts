@@ -14,15 +14,15 @@ const scenario = (image: string) =>
     'versions.yml',
   );
 
-describe('images of a lab in a scenario', () => {
-  it('have parameters in them, so that versions are swept, and keep their zeros', () => {
+describe('image overrides in a scenario', () => {
+  it('substitute swept versions, and keep trailing zeros', () => {
     const read = scenario('frrouting/frr:$version');
     const images = expandSweep(read).map(({ params }) => labImages(read, params));
     const expected = ['8.4', '10.10'].map((version) => ({ 'frr-ssh': `frrouting/frr:${version}` }));
     assert.deepEqual(images, expected);
   });
 
-  it('take versions of two and of three parts for the same parameter', () => {
+  it('accept two-part and three-part versions for the same parameter', () => {
     const read = readScenario(
       "name: v\nlab: {file: a.clab.yml, images: {frr: 'frr:$v'}}\nparams: {v: 8.4}\nsweep: {v: [8.4, 10.2.1, 10.10]}",
       'v.yml',
@@ -33,7 +33,7 @@ describe('images of a lab in a scenario', () => {
     assert.throws(() => labImages(read, { v: '30%' }), /v=30%/);
   });
 
-  it('refuse a parameter that there is not, at its place', () => {
+  it('reject an unknown parameter, with its position', () => {
     assert.throws(
       () => labImages(scenario('frr:$versoin')),
       (error: { problems: { position: { line: number }; message: string; near: string }[] }) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { nearName } from '../../../src/scenario/near-name.ts';
 
-describe('scenario/near-name', () => {
+describe('suggestName', () => {
   const names = ['impair', 'black-hole', 'carrier-loss', 'admin-down', 'dci', 'users-a.ok'];
   const cases: readonly (readonly [string, string | undefined])[] = [
     ['impiar', 'impair'],

@@ -22,29 +22,29 @@ function substituted(written: string): unknown {
   }
 }
 
-describe('scenario/params: texts with a $', () => {
-  it('are expressions', () => {
+describe('strings with a $', () => {
+  it('are evaluated as expressions', () => {
     assert.equal(substituted('2 * $n'), 6);
   });
 
-  it('are texts where it is written twice, or before no name', () => {
+  it('stay literal if the $ is doubled or not followed by a name', () => {
     assert.equal(substituted('for i in 1 2; do echo $$i; done'), 'for i in 1 2; do echo $i; done');
     assert.equal(substituted('echo $$ $1 ${HOME}'), 'echo $$ $1 ${HOME}');
     assert.equal(substituted('a=$$(id) $${a} $$1 $$? $$'), 'a=$(id) ${a} $1 $? $$');
   });
 
-  it('are refused where a parameter has braces, which a shell would find empty', () => {
+  it('are rejected if a parameter has braces, which a shell would expand to nothing', () => {
     assert.equal(
       substituted('echo ${n}'),
       "parameters are written without braces: '${n}'; write $n for the parameter, or $${n} for a shell variable",
     );
   });
 
-  it('may be figures of a unit, as programs read them', () => {
+  it('can be converted to a plain number in a unit', () => {
     assert.equal(substituted('$n * 2s in ms'), '6000');
   });
 
-  it('say how it is written, where they are no expressions', () => {
+  it('get an escaping hint if they are not expressions', () => {
     const hint = 'write $$ for a literal dollar sign';
     assert.match(
       String(substituted('echo $HOME; ls')),

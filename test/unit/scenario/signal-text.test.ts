@@ -3,7 +3,7 @@ import { describeEvent } from '../../../src/cli/run/describe-event.ts';
 import { conditionText } from '../../../src/check/conditions-text.ts';
 import { signalText } from '../../../src/scenario/signal-text.ts';
 
-describe('the value of a signal', () => {
+describe('formatSignalValue', () => {
   const cases = [
     [60_000_681, 'duration', '60.001 ms'],
     [0.0512345, 'ratio', '5.123 %'],
@@ -17,7 +17,7 @@ describe('the value of a signal', () => {
     it(`${value} of type ${type} is '${text}'`, () => assert.equal(signalText(value, type), text));
   }
 
-  it('has its unit while a run goes on, and in the reasons of its verdict', () => {
+  it('shows the unit in live output and in the reason of a result', () => {
     const event = { t: 0, type: 'signal', signal: 'p.rtt', value: 60_000_681 };
     assert.equal(describeEvent(event, '60.001 ms'), 'p.rtt = 60.001 ms');
     const condition = {

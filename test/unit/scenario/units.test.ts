@@ -13,7 +13,7 @@ import {
   size,
 } from '../../../src/scenario/units.ts';
 
-describe('scenario/units', () => {
+describe('quantities and units', () => {
   const good: readonly (readonly [string, Dimension, number, string?])[] = [
     ['20ms', 'duration', 20e6],
     ['0.1ms', 'duration', 100e3, '100us'],
@@ -43,7 +43,7 @@ describe('scenario/units', () => {
     ['2.5', 'count', 2.5],
   ];
   for (const [text, dimension, value, canonical] of good) {
-    it(`reads ${text}`, () => {
+    it(`parses ${text}`, () => {
       assert.deepEqual(parseQuantity(text), { dimension, value, text });
       assert.equal(formatQuantity({ dimension, value }), canonical ?? text);
     });
@@ -79,18 +79,18 @@ describe('scenario/units', () => {
     ['5\n', /is not a unit/],
   ];
   for (const [text, message] of bad) {
-    it(`refuses ${JSON.stringify(text)}`, () => {
+    it(`rejects ${JSON.stringify(text)}`, () => {
       assert.throws(() => parseQuantity(text), { name: 'ChaosError', code: 'invalid', message });
     });
   }
 
-  it('formats differences and figures between nanoseconds', () => {
+  it('formats negative and fractional values', () => {
     assert.equal(formatQuantity({ dimension: 'duration', value: -1.5e9 }), '-1.5s');
     assert.equal(formatQuantity({ dimension: 'duration', value: 1234.4 }), '1.234us');
     assert.equal(formatQuantity({ dimension: 'ratio', value: 1 / 3 }), '33.33333333333333%');
   });
 
-  it('reads back what it writes', () => {
+  it('round-trips through format and parse', () => {
     const whole = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
     const any = fc.oneof(
       fc.record({
@@ -139,7 +139,7 @@ describe('scenario/units', () => {
     ['duration', duration(), { dimension: 'ratio', value: 7, text: '$r' }, /\$r is a percentage/],
   ];
   for (const [name, schema, input, want] of schemas) {
-    it(`${name}() of ${JSON.stringify(input)}`, () => {
+    it(`${name}() validates ${JSON.stringify(input)}`, () => {
       const result = schema.safeParse(input);
       if (typeof want === 'number') assert.equal(result.data, want);
       else assert.match(result.error?.issues[0]?.message ?? 'no error', want);

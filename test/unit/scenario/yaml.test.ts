@@ -15,13 +15,13 @@ function problemOf(text: string, options?: YamlOptions): Problem {
     assert.equal(error.problems.length, 1);
     return error.problems[0]!;
   }
-  assert.fail('no error');
+  assert.fail('expected an error');
 }
 
 const at = (problem: Problem): string =>
   `${String(problem.position.line)}:${String(problem.position.column)}`;
 
-describe('scenario/yaml', () => {
+describe('readYaml', () => {
   it('yields plain data', () => {
     const text = 'a: 1\nb: [x, "1", 0x10, 1.5, ~, true]\nc: {d: yes}\ne: |\n  x\n  y\n';
     const document = readYaml(text, 'x.yml');
@@ -35,7 +35,7 @@ describe('scenario/yaml', () => {
     assert.deepEqual(lab.value, { c: { d: true, e: false, f: 'on' } });
   });
 
-  it('knows where keys and values are written', () => {
+  it('records the positions of keys and values', () => {
     const document = readYaml(
       'base: &b\n  loss: 1\n  deep: {x: 1}\nlinks:\n  - <<: *b\n    delay: "2"\n  - *b\n',
       'x.yml',
@@ -47,10 +47,18 @@ describe('scenario/yaml', () => {
     assert.equal(where(['base', 'loss'], 'key'), '2:3');
     assert.equal(where(['base', 'loss']), '2:9');
     assert.equal(where(['links', 0, 'delay']), '6:12');
-    assert.equal(where(['links', 0, 'loss']), '2:9', 'merged: where it is written');
-    assert.equal(where(['links', 1]), '7:5', 'a direct alias: where it is used');
+    assert.equal(
+      where(['links', 0, 'loss']),
+      '2:9',
+      'a merged key has the position of its definition',
+    );
+    assert.equal(where(['links', 1]), '7:5', 'an alias has the position of its use');
     assert.equal(where(['links', 1, 'deep', 'x']), '3:13');
-    assert.equal(where(['links', 7, 'nothing']), '4:1', 'nearest parent');
+    assert.equal(
+      where(['links', 7, 'nothing']),
+      '4:1',
+      'a missing path has the position of its nearest parent',
+    );
     assert.equal(where(['links', 0, 'nothing']), '5:5');
   });
 
@@ -63,7 +71,7 @@ describe('scenario/yaml', () => {
     ['folded block', 'a: >\n  bc\n  de', 4, '3:4'],
   ];
   for (const [name, text, index, want] of inside) {
-    it(`finds a character inside a ${name} text`, () => {
+    it(`finds a character inside a ${name} scalar`, () => {
       const { line, column } = readYaml(text, 'x.yml').positionInside(['a'], index);
       assert.equal(`${String(line)}:${String(column)}`, want);
     });
@@ -75,7 +83,7 @@ describe('scenario/yaml', () => {
     assert.equal(document.textOf(['b']), undefined);
   });
 
-  it('merges: explicit keys win, then the first map of a list', () => {
+  it('prefers explicit keys in a merge, and then the first map of a list', () => {
     const text = 'x: &x {a: 1, b: 1}\ny: &y {b: 2, c: 2}\nz:\n  <<: [*x, *y]\n  a: 3\n';
     assert.deepEqual((readYaml(text, 'x.yml').value as { z: unknown }).z, { a: 3, b: 1, c: 2 });
   });
@@ -137,7 +145,7 @@ describe('scenario/yaml', () => {
     ['something else', 'a: |\n  b\n c', '3:2', /invalid YAML/],
   ];
   for (const [name, text, where, message, hint] of refused) {
-    it(`refuses ${name}`, () => {
+    it(`rejects ${name}`, () => {
       const problem = problemOf(text);
       assert.ok(at(problem).startsWith(where), `${at(problem)} ${problem.message}`);
       assert.match(problem.message, message);
@@ -145,7 +153,7 @@ describe('scenario/yaml', () => {
     });
   }
 
-  it('refuses a 300-byte bomb at once, and a merge bomb, and a large file', () => {
+  it('rejects a 300-byte alias bomb, a merge bomb and an oversized file', () => {
     assert.ok(bomb.length < 400);
     const merges = [
       'a: &a {k0: 1, k1: 1, k2: 1, k3: 1, k4: 1, k5: 1, k6: 1, k7: 1, k8: 1}',
@@ -155,7 +163,7 @@ describe('scenario/yaml', () => {
     assert.match(problemOf('a: 12345', { maxBytes: 4 }).message, /larger than 4/);
   });
 
-  it('hints at a comment, at a comma, at a missing space', () => {
+  it('gives hints for a comment, a comma and a missing space', () => {
     const document = readYaml('a: x #1 == y\nb: {c: f(x, y), d:1}\n# z', 'x.yml');
     assert.match(document.hintFor(['a']) ?? '', /'#1 == y' as a comment/);
     assert.match(document.hintFor(['b', 'c']) ?? '', /read only 'f\(x'/);
@@ -164,7 +172,7 @@ describe('scenario/yaml', () => {
     assert.equal(document.hintFor(['b', 'c'], 'key'), undefined);
   });
 
-  it('reads what any YAML writer writes', () => {
+  it('parses arbitrary values from a YAML serializer', () => {
     const word = fc
       .string({ maxLength: 8 })
       .filter((text) => text !== '__proto__' && text !== '<<');

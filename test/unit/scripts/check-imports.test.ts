@@ -5,7 +5,7 @@ const check = (files: Record<string, string>): string[] =>
   checkImports(new Map(Object.entries(files)));
 
 describe('the import allow-list', () => {
-  it('allows what follows the flow of data', () => {
+  it('allows imports that follow the data flow', () => {
     assert.deepEqual(
       check({
         'plan/make-plan.ts': "import { readScenario } from '../scenario/read-scenario.ts';",
@@ -17,7 +17,7 @@ describe('the import allow-list', () => {
     );
   });
 
-  it('refuses an import against the flow, a type import too', () => {
+  it('rejects an import against the data flow, even a type import', () => {
     assert.deepEqual(
       check({
         'scenario/read-scenario.ts': "import type { Plan } from '../plan/plan.ts';",
@@ -27,7 +27,7 @@ describe('the import allow-list', () => {
     );
   });
 
-  it('refuses an inline type import and a dynamic import', () => {
+  it('rejects an inline type import and a dynamic import', () => {
     const problems = check({
       'check/x.ts': "export const y = async () => (await import('../engine/engine.ts')).y;",
       'check/z.ts': "export { type Engine } from '../engine/engine.ts';",
@@ -49,14 +49,14 @@ describe('the import allow-list', () => {
     );
   });
 
-  it('lets a half that acts use the lab, and the pure half not', () => {
+  it('lets only the runtime part of a plug-in use the lab', () => {
     const lab = { 'lab/lab.ts': '' };
     const text = "import type { StartedLab } from '../../lab/lab.ts';";
     assert.deepEqual(check({ 'observe/vrrp/vrrp-run.ts': text, ...lab }), []);
     assert.equal(check({ 'observe/vrrp/vrrp.ts': text, ...lab }).length, 1);
   });
 
-  it('lets a kind name its half that acts, and not load it', () => {
+  it('lets a plug-in name its runtime part in load, but not import it', () => {
     const run = { 'observe/x/x-run.ts': "import type { X } from './x.ts';" };
     const load = "export const x = {\n  load: async () => (await import('./x-run.ts')).startX,\n};";
     assert.deepEqual(check({ 'observe/x/x.ts': load, ...run }), []);
@@ -64,7 +64,7 @@ describe('the import allow-list', () => {
     assert.equal(check({ 'observe/x/x.ts': other, ...run }).length, 2);
   });
 
-  it('finds a cycle of files', () => {
+  it('finds an import cycle', () => {
     assert.deepEqual(
       check({
         'scenario/a.ts': "import './b.ts';",
@@ -75,7 +75,7 @@ describe('the import allow-list', () => {
     );
   });
 
-  it('refuses a folder that nobody owns', () => {
+  it('rejects a folder that belongs to no layer', () => {
     assert.deepEqual(check({ 'utils/x.ts': '' }), [
       'utils/x.ts: the file belongs to no layer in scripts/check-imports.mjs',
     ]);

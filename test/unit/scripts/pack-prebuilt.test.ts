@@ -17,7 +17,7 @@ describe('scripts/pack-prebuilt.mjs', () => {
   const directory = scratch();
 
   for (const [form, change] of Object.entries(FORMS)) {
-    it(`finds the tarball where npm pack --json gives ${form}`, () => {
+    it(`finds the tarball when npm pack --json prints ${form}`, () => {
       const at = (...names) => join(directory.path(), form, ...names);
       mkdirSync(at('bin'), { recursive: true });
       writeFileSync(at('chaos-images.json'), '[]\n');

@@ -34,7 +34,7 @@ describe('test suites', () => {
     assert.throws(() => selectTests(['all'], [], all), /new\.test\.ts is in no suite/u);
   });
 
-  it('reject a declaration whose file is gone', () => {
+  it('reject a listed file that no longer exists', () => {
     const all = everyTest.filter((file) => file !== 'test/lab/run/storms.test.ts');
     assert.throws(() => selectTests(['fast'], [], all), /missing files: .*storms/u);
   });

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { listenAt } from '../../../src/serve/listen-at.ts';
 
-describe('where chaos serve listens', () => {
-  it('is loopback unless it is told otherwise', () => {
+describe('the listen address of chaos serve', () => {
+  it('defaults to loopback', () => {
     const loopback = { hosts: ['127.0.0.1', '::1'], isOpen: false };
     assert.deepEqual(listenAt(undefined, undefined), { ...loopback, port: 8642 });
     assert.deepEqual(listenAt(undefined, '0'), { ...loopback, port: 0 });
     assert.deepEqual(listenAt('localhost:80', undefined), { ...loopback, port: 80 });
   });
 
-  it('is an address with or without a port; all but loopback is open to others', () => {
+  it('accepts an address with or without a port, and is public unless it is loopback', () => {
     for (const [listen, host, port, isOpen] of [
       ['0.0.0.0', '0.0.0.0', 8642, true],
       ['10.0.0.7:81', '10.0.0.7', 81, true],
@@ -24,7 +24,7 @@ describe('where chaos serve listens', () => {
     assert.equal(listenAt('0.0.0.0', '81').port, 81);
   });
 
-  it('says what is wrong', () => {
+  it('rejects invalid input with a specific message', () => {
     const refused = (
       listen: string | undefined,
       port: string | undefined,

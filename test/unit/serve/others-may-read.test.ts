@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { othersMayRead } from '../../../src/serve/others-may-read.ts';
 import { scratch } from '../../scratch.ts';
 
-describe('a directory of runs', () => {
+describe('isWorldReadableDirectory', () => {
   const directory = scratch();
 
-  it('is for others when they may read it, and reach it', () => {
+  it('is true only if other users can read the directory and enter its parents', () => {
     const runs = join(directory.path(), 'a', 'reports');
     mkdirSync(runs, { recursive: true });
     const readable = (top: number, own: number): boolean => {

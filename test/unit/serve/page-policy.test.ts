@@ -10,19 +10,19 @@ const html = htmlPage({ title: 'a', data, plain: '' }, assets);
 const hashOf = (directive: string, policy: string): string | undefined =>
   new RegExp(`${directive} ('sha256-[^']+');`).exec(policy)?.[1];
 
-describe('what a page may do', () => {
-  it('a page of a run directory runs its own script, in a sandbox without an origin', () => {
+describe('the content security policy', () => {
+  it('lets a stored page run its script in a sandbox without an origin', () => {
     const policy = filePolicy(html);
     assert.equal(hashOf('script-src', policy), hashOf('script-src', html));
     assert.match(policy, /default-src 'none'.*frame-ancestors 'none'.*sandbox allow-scripts$/);
     assert.doesNotMatch(policy, /connect-src|allow-same-origin|unsafe/);
   });
 
-  it('a page that we made asks us for news', () => {
+  it('lets a rendered page connect to the server', () => {
     assert.match(ownPolicy(html), /connect-src 'self'$/);
   });
 
-  it('a page adds nothing to its policy but hashes', () => {
+  it('takes only hashes from the policy that a page declares', () => {
     for (const said of [
       `script-src 'unsafe-inline' https://evil.example; sandbox allow-same-origin`,
       `x; script-src * 'unsafe-eval'`,
@@ -34,14 +34,14 @@ describe('what a page may do', () => {
     }
   });
 
-  it('its data is the JSON that it embeds', () => {
+  it('leaves the embedded JSON extractable', () => {
     const text = new TextDecoder().decode(embeddedData(new TextEncoder().encode(html)));
     assert.deepEqual(JSON.parse(text), data);
   });
 });
 
-describe('files that are served', () => {
-  it('are reports, and nothing that is for the owner alone', () => {
+describe('served files', () => {
+  it('include the reports and no private files', () => {
     for (const name of [
       'report.html',
       'report.json',
@@ -68,7 +68,7 @@ describe('files that are served', () => {
     }
   });
 
-  it('go out as text unless they are pages or JSON', () => {
+  it('are sent as plain text unless they are HTML or JSON', () => {
     assert.match(typeOf('junit.xml') ?? '', /^text\/plain/);
     assert.match(typeOf('summary.md') ?? '', /^text\/plain/);
   });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { pathOf, reportPathOf, targetOf } from '../../../src/serve/run-url.ts';
 
-describe('addresses of runs', () => {
-  it('are names, each decoded once', () => {
+describe('run URLs', () => {
+  it('are split into names that are decoded once', () => {
     assert.deepEqual(targetOf('/a%20b/%252e%252e/report.html?live'), {
       directory: ['a b', '%2e%2e'],
       file: 'report.html',
@@ -29,12 +29,12 @@ describe('addresses of runs', () => {
     '*',
     '',
   ]) {
-    it(`${JSON.stringify(url)} names no file`, () => {
+    it(`are rejected for ${JSON.stringify(url)}`, () => {
       assert.equal(targetOf(url), undefined);
     });
   }
 
-  it('say any name that a directory may have', () => {
+  it('round-trip any directory name', () => {
     for (const name of ['a b', 'a#b', 'a?live', '100%', '%2e%2e', 'é☃', '"<&>\'', '...', 'a\nb']) {
       assert.deepEqual(targetOf(pathOf([name, 'report.html']))?.directory, [name]);
     }

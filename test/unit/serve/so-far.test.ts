@@ -7,10 +7,10 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 const { run, events, host } = flakyWanRun(1);
 const lines = events.split('\n');
 
-describe('a run that goes on', () => {
+describe('a run in progress', () => {
   // the last: all is written but the seal of the runner
   for (const share of [0, 0.1, 0.5, 0.9, 1]) {
-    it(`has no verdict after ${String(share * 100)} % of its events`, () => {
+    it(`has no result after ${String(share * 100)} % of its events`, () => {
       const text = lines.slice(0, Math.floor(lines.length * share)).join('\n');
       const { report, result } = judgeLogs({
         ...{ run, host, digest: '', isGoingOn: true },

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { cookieOf, isOurHost, isSame, newToken } from '../../../src/serve/visitor.ts';
 
-describe('visitors', () => {
-  it('come to an address or to a name of ours, at any port', () => {
+describe('request authentication', () => {
+  it('allows IP addresses and known host names, on any port', () => {
     const names = ['localhost', 'ci-1'];
     for (const host of [
       '127.0.0.1:8642',
@@ -29,7 +29,7 @@ describe('visitors', () => {
     }
   });
 
-  it('have the whole token, or none', () => {
+  it('accepts only the exact token', () => {
     const token = newToken();
     assert.match(token, /^[\w-]{43}$/);
     assert.notEqual(token, newToken());
@@ -38,7 +38,7 @@ describe('visitors', () => {
       assert.equal(isSame(other, token), false);
   });
 
-  it('have their cookie among others', () => {
+  it('finds the token cookie among other cookies', () => {
     const headers = { cookie: 'chaos-1=a; xchaos-2=b; chaos-2=c=d' };
     assert.equal(cookieOf(headers, 'chaos-2'), 'c=d');
     assert.equal(cookieOf(headers, 'chaos-3'), '');

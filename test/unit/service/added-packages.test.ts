@@ -23,8 +23,8 @@ function startedIn(mappedImage, packages, bound) {
 const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 const HAPROXY = '/etc/haproxy/haproxy.cfg';
 
-describe('daemons of packages beside an image', () => {
-  it('are started where their configuration is bound, as their own image starts them', () => {
+describe('daemons of added packages', () => {
+  it('starts a daemon like its built-in image if its configuration is bound', () => {
     const pair = ['haproxy', 'keepalived'];
     assert.deepEqual(startedIn('linux', pair, [KEEPALIVED, HAPROXY]), ['haproxy', 'keepalived']);
     assert.deepEqual(startedIn('linux', pair, [HAPROXY]), ['haproxy']);
@@ -39,18 +39,18 @@ describe('daemons of packages beside an image', () => {
     ]);
   });
 
-  it('are started once, also where the image has them', () => {
+  it('starts a daemon only once if the image already has it', () => {
     assert.deepEqual(startedIn('keepalived', ['keepalived'], [KEEPALIVED]), ['keepalived']);
     assert.deepEqual(startedIn('firewall', ['keepalived'], [KEEPALIVED]), ['keepalived']);
     assert.deepEqual(startedIn('haproxy', ['haproxy'], [HAPROXY]), ['haproxy']);
   });
 
-  it('bring the settings of the kernel that they need, below those of the image', () => {
+  it("adds the daemon's sysctls below those of the image", () => {
     const sysctls = imageOfNode({ mappedImage: 'linux', packages: ['keepalived'] })?.sysctls;
     assert.deepEqual(sysctls, images['keepalived']?.sysctls);
   });
 
-  it('leave an image as it is that has nothing of ours beside it', () => {
+  it('leaves the image unchanged if no added package is a known daemon', () => {
     assert.equal(imageOfNode({ mappedImage: 'linux', packages: ['zsh'] }), images['linux']);
     assert.equal(imageOfNode({ mappedImage: '', packages: ['haproxy'] }), undefined);
   });

@@ -9,7 +9,7 @@ function startsBefore(image: string, lines: readonly string[], files = {}): numb
   return images[image].start(node, [], (path) => files[path]).services[0].beforeExecLine;
 }
 
-describe('the exec line before which a database starts', () => {
+describe('beforeFirstClient', () => {
   for (const [image, line] of [
     ['mariadb', 'mariadb -e "select 1 & 1"'],
     ['mariadb', 'sh -c "true && /usr/bin/mysql </schema.sql 2>&1"'],
@@ -17,12 +17,12 @@ describe('the exec line before which a database starts', () => {
     ['redis', 'redis-cli set a 1'],
     ['etcd', 'etcdctl put a 1'],
   ]) {
-    it(`is the first client: ${line}`, () => {
+    it(`finds the first client: ${line}`, () => {
       assert.equal(startsBefore(image, [ADDRESS, line, line]), 1);
     });
   }
 
-  it('is a line whose bound script calls a client', () => {
+  it('finds a line whose bound script calls a client', () => {
     const files = {
       '/load.sh': 'set -e\nmariadb </a.sql\n',
       '/net.sh': `# for mariadb\n${ADDRESS}\n`,
@@ -30,7 +30,7 @@ describe('the exec line before which a database starts', () => {
     assert.equal(startsBefore('mariadb', ['sh /net.sh', 'sh /load.sh'], files), 1);
   });
 
-  it('is not a background job, or a line that names the user or directory mysql', () => {
+  it('skips background jobs and lines that only name the mysql user or directory', () => {
     const lines = [
       "sh -c 'until mariadb; do sleep 1; done &'",
       'chown mysql /data',

@@ -21,8 +21,8 @@ function heard(image: string, service: string, log: string, files = {}): readonl
 }
 
 // as the daemons of our images have written them
-describe('what daemons say of their configuration', () => {
-  it('keepalived: checks that it disables, keywords that it does not know', () => {
+describe('daemon log warnings', () => {
+  it("reports keepalived's disabled checks and unknown keywords", () => {
     const log = `Tue Nov 14 22:13:20 2023: Starting VRRP child process, pid=6
 Tue Nov 14 22:13:20 2023: Cannot find script killall in path - disabling
 Tue Nov 14 22:13:20 2023: Disabling track script web_runs since not found/accessible
@@ -40,7 +40,7 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
     ]);
   });
 
-  it('FRR: what the kernel has not, MPLS only where it is used', () => {
+  it('reports missing kernel features for FRR, and MPLS only if it is used', () => {
     const pim = `2023/11/14 22:13:20 PIM: [REXMW-KCA27] Could not enable mroute on socket fd=9: errno=92: Protocol not available
 2023/11/14 22:13:20 PIM: [T83RR-8SM5G] pimd 8.4.4 starting: vty@2611
 `;
@@ -56,7 +56,7 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
     ]);
   });
 
-  it('FRR: lines that this version does not know, but for those that are for people', () => {
+  it('treats unknown FRR commands as inconclusive, except for logging and management', () => {
     const { configureSays } = images['frr']?.start(node, [], () => undefined) ?? {};
     const spoils = (line: string): boolean =>
       complaintsIn(line, configureSays).some(({ isOtherLab }) => isOtherLab);
@@ -105,11 +105,11 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
     ],
   ] as const)
     // prettier-ignore
-    it(`${image}: ${line.slice(0, 60)}`, () => {
+    it(`classifies ${image}: ${line.slice(0, 60)}`, () => {
       assert.deepEqual(heard(image, image, line), expected === undefined ? [] : [expected]);
     });
 
-  it('is cut short, what spoils a run first', () => {
+  it('truncates the list and puts inconclusive warnings first', () => {
     const lines = Array.from({ length: 9 }, (_, n) => `a ${String(n)}`).join('\n');
     const messages = [
       [/8/, 'other-lab'],

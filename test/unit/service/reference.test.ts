@@ -6,7 +6,7 @@ import {
   withoutTagOfDigest,
 } from '../../../src/service/reference.ts';
 
-describe('references of images', () => {
+describe('image references', () => {
   const same = [
     ['nginx', 'docker.io/library/nginx:latest'],
     ['acme/box:7', 'docker.io/acme/box:7'],
@@ -15,20 +15,20 @@ describe('references of images', () => {
     ['box@sha256:12', 'docker.io/library/box@sha256:12'],
   ] as const;
   for (const [written, whole] of same) {
-    it(`${written} is ${whole}`, () => {
+    it(`normalizes ${written} to ${whole}`, () => {
       assert.equal(canonicalReference(written), whole);
       assert.equal(canonicalReference(whole), whole);
     });
   }
 
-  it('know which registries are on this machine', () => {
+  it('recognizes loopback registries', () => {
     const local = ['localhost/a', 'localhost:5000/a', '127.0.0.1:5000/a:1', '[::1]:5000/a'];
     assert.deepEqual(local.filter(isOnLoopback), local);
     const others = ['a', 'localhost.example/a', '127.0.0.1.example/a', 'quay.io/127.0.0.1/a'];
     assert.deepEqual(others.filter(isOnLoopback), []);
   });
 
-  it('are what a registry can have', () => {
+  it('accepts only valid references', () => {
     const digest = `sha256:${'0'.repeat(64)}`;
     const good = [
       'nginx',
@@ -53,7 +53,7 @@ describe('references of images', () => {
     assert.deepEqual(bad.filter(isReference), []);
   });
 
-  it('have no tag beside a digest where that is asked for', () => {
+  it('drops the tag if there is a digest', () => {
     const digest = `sha256:${'0'.repeat(64)}`;
     for (const name of ['acme/router', 'localhost:5000/acme/router']) {
       assert.equal(withoutTagOfDigest(`${name}:7.1@${digest}`), `${name}@${digest}`);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { repositoryOf } from '../../../src/service/reference.ts';
 import { imageFor, imageNames, images } from '../../../src/service/registry.ts';
 
-describe('service/registry', () => {
+describe('built-in image registry', () => {
   const references: readonly (readonly [string, string])[] = [
     ['alpine', 'alpine'],
     ['library/alpine:3', 'alpine'],
@@ -14,25 +14,25 @@ describe('service/registry', () => {
     ['ghcr.io/srl-labs/network-multitool:latest@sha256:00ff', 'srl-labs/network-multitool'],
   ];
   for (const [reference, repository] of references) {
-    it(`${reference} is ${repository}`, () => {
+    it(`extracts ${repository} from ${reference}`, () => {
       assert.equal(repositoryOf(reference), repository);
     });
   }
 
-  it('finds our own images, with and without name space and tag, exactly', () => {
+  it('matches built-in images exactly, with or without namespace and tag', () => {
     for (const name of ['frr', 'chaos/frr', 'chaos/frr:1']) {
       assert.deepEqual(imageFor(name), { image: images['frr'], exact: true });
     }
   });
 
-  it('takes ours for a public image, and says that it is another', () => {
+  it('maps a public image to a built-in image as an inexact match', () => {
     const found = imageFor('quay.io/frrouting/frr:10.5.1');
     assert.equal(found?.image.name, 'frr');
     assert.equal(found.exact, false);
     assert.equal(imageFor('ghcr.io/srl-labs/network-multitool')?.image.name, 'multitool');
   });
 
-  it('takes ours for what people publish: their own builds, registries, tool boxes', () => {
+  it('maps custom builds, private registries and tool images to built-in images', () => {
     const expected: readonly (readonly [string, string])[] = [
       ['frrouting/frr:v8.4.1', 'frr'],
       ['frrouting/frr-debian:latest', 'frr'],
@@ -47,7 +47,7 @@ describe('service/registry', () => {
     for (const [reference, name] of expected) assert.equal(imageFor(reference)?.image.name, name);
   });
 
-  it('knows no image that it does not have, nor what every object has', () => {
+  it('finds nothing for unknown names and object prototype properties', () => {
     for (const name of [
       'nokia/srlinux',
       'constructor',
@@ -60,12 +60,12 @@ describe('service/registry', () => {
     }
   });
 
-  it('lets each name stand for one image', () => {
+  it('maps each name to only one image', () => {
     const names = imageNames();
     assert.deepEqual([...new Set(names)], names);
   });
 
-  it('has private directories at absolute paths', () => {
+  it('uses absolute paths for private directories', () => {
     for (const image of Object.values(images)) {
       for (const directory of image.privateDirectories) {
         assert.match(directory.path, /^\/\w/);

@@ -41,7 +41,7 @@ describe('variables of a replaced image', () => {
     ['acme/frr', 'DAEMONS'],
     ['chaos/redis', 'REDIS_FOLOWS'],
   ]) {
-    it(`names ${variable} of ${image} without its value`, () => {
+    it(`reports ${variable} of ${image} without its value`, () => {
       const message = blocking({ image, env: { [variable]: 'secret' } });
       assert.match(message, new RegExp(`ignores ${variable}\\. `));
       assert.doesNotMatch(message, /secret/);
@@ -75,20 +75,20 @@ describe('variables of a replaced image', () => {
     assert.equal(blocking({ image: 'postgres:16', env: { POSTGRES_PASSWORD: 'x' } }), '');
   });
 
-  it('is silent about variables that no entrypoint reads', () => {
+  it('ignores variables that no entrypoint reads', () => {
     for (const image of ['alpine:3', 'quay.io/frrouting/frr:10.2.1', 'postgres', 'frr@trixie']) {
       assert.deepEqual(ignored({ image, env: { SITE: 'a' } }), [], image);
     }
   });
 
-  it('is silent about variables that a command or a bound file uses', () => {
+  it('ignores variables that a command or a bound file uses', () => {
     const node = { image: 'acme/frr', env: { SITE: 'a' } };
     assert.equal(blocking({ ...node, exec: ['printenv SITE'] }), '');
     assert.equal(blocking(node, { '/up.sh': 'echo "$SITE"' }), '');
     assert.match(blocking(node, { '/up.sh': 'echo "$SITE_NAME"' }), /ignores SITE\./);
   });
 
-  it('names a variable of the entrypoint even if a script reads it too', () => {
+  it('reports an entrypoint variable even if a script also reads it', () => {
     const node = { image: 'bitnami/redis', env: { REDIS_MASTER_HOST: 'b' } };
     const files = { '/wait.sh': 'ping -c1 $REDIS_MASTER_HOST' };
     assert.match(blocking(node, files), /REDIS_MASTER_HOST/);
@@ -127,12 +127,12 @@ describe('bound files of a replaced image', () => {
     ['frrouting/frr', '/usr/lib/frr/docker-start'],
     ['acme/frr', '/entrypoint.sh'],
   ]) {
-    it(`names ${path} of ${image}`, () => {
+    it(`reports ${path} of ${image}`, () => {
       assert.ok(blocking({ image }, { [path]: '' }).includes(`ignores ${path}. `));
     });
   }
 
-  it('is silent about files that the daemon or a command reads', () => {
+  it('ignores files that the daemon or a command reads', () => {
     assert.equal(blocking({ image: 'mysql' }, { '/etc/mysql/conf.d/log.cnf': '' }), '');
     assert.equal(
       blocking({ image: 'postgres', exec: [`psql -f ${SCHEMA}`] }, { [SCHEMA]: '' }),
@@ -169,7 +169,7 @@ describe('commands of a replaced image', () => {
     });
   }
 
-  it('names a default daemon that does not start', () => {
+  it('reports a default daemon that does not start', () => {
     const image = 'bitnami/redis-sentinel';
     assert.match(blocking({ image }), /does not start a sentinel\. Set SENTINEL_WATCHES/);
     assert.equal(blocking({ image, env: { SENTINEL_WATCHES: '10.0.0.1' } }), '');
@@ -188,7 +188,7 @@ describe('commands of a replaced image', () => {
 describe('a cmd that starts Redis', () => {
   const OPEN = 'redis-server --protected-mode no';
 
-  it('names protected mode, which the official image does not have', () => {
+  it('reports protected mode, which the official image does not have', () => {
     for (const cmd of ['redis-server', 'redis-server --save 60 1', 'sh -c "exec redis-server"']) {
       assert.match(blocking({ image: 'redis:7', cmd }), /Add --protected-mode no/, cmd);
     }
@@ -204,24 +204,24 @@ describe('a cmd that starts Redis', () => {
     assert.match(blocking(node, { '/r.conf': '# requirepass x\n' }), /protected mode/);
   });
 
-  it('names the variables of the built-in image, unless the server reads the generated file', () => {
+  it('reports the variables of the built-in image, unless the server reads the generated file', () => {
     const node = { image: 'chaos/redis', env: { REDIS_FOLLOWS: '10.0.0.1' } };
     assert.match(blocking({ ...node, cmd: OPEN }), /ignores REDIS_FOLLOWS\. /);
     assert.match(blocking({ ...node, cmd: 'redis-server' }), /ignores REDIS_FOLLOWS\. /);
     assert.equal(blocking({ ...node, cmd: 'redis-server /etc/redis/redis.conf' }), '');
   });
 
-  it('names files in /data, unless that is the directory of the server', () => {
+  it("reports files in /data, unless that is the server's directory", () => {
     const files = { '/data/dump.rdb': '' };
     assert.match(blocking({ image: 'redis', cmd: OPEN }, files), /ignores \/data\/dump\.rdb\. /);
     assert.equal(blocking({ image: 'redis', cmd: `${OPEN} --dir /data` }, files), '');
   });
 });
 
-describe('the site of bitnami/nginx', () => {
+describe('the /app directory of bitnami/nginx', () => {
   const files = { '/app/home.html': '<a href="/app">' };
 
-  it('is named unless a configuration serves /app', () => {
+  it('reports its files unless a configuration serves /app', () => {
     assert.match(blocking({ image: 'bitnami/nginx:1.25' }, files), /ignores \/app\/home\.html\. /);
     const server = { '/etc/nginx/conf.d/default.conf': 'server { root /app; }' };
     assert.equal(blocking({ image: 'bitnami/nginx' }, { ...files, ...server }), '');

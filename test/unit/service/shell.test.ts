@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { hasBusyboxShell } from '../../../src/service/shell.ts';
 
-describe('the shell of an image', () => {
-  it('is that of busybox where the image is made on Alpine', () => {
+describe('hasBusyboxShell', () => {
+  it('returns true for Alpine-based images', () => {
     const names = [
       ...[
         'alpine',
@@ -28,7 +28,7 @@ describe('the shell of an image', () => {
     );
   });
 
-  it("is Debian's in others, and in ours by their own names", () => {
+  it('returns false for other images and for built-in names', () => {
     const names = ['', 'debian:12', 'ubuntu', 'nginx', 'frr', 'chaos/frr', 'tools', 'python:3'];
     assert.deepEqual(names.filter(hasBusyboxShell), []);
   });

@@ -37,7 +37,7 @@ function start(name: string, files: Record<string, string>, of = node()): ImageS
 const names = (started: ImageStart): readonly string[] =>
   started.services.filter((s) => s.ifPresent !== true).map((s) => s.name);
 
-describe('service: bridge', () => {
+describe('bridge image', () => {
   const links = [link('eth2', 'aa:c1:ab:00:00:02'), link('eth10', 'aa:c1:ab:00:00:01')];
   const batchOf = (env: Record<string, string>): readonly string[] => {
     const started = image('bridge').start(node(env), links, () => undefined);
@@ -45,7 +45,7 @@ describe('service: bridge', () => {
     return (started.files['/run/bridge.ip'] ?? '').trimEnd().split('\n');
   };
 
-  it('is a hub without STP by default, with the lowest address of its ports', () => {
+  it('creates a bridge without STP by default, with the lowest port address', () => {
     assert.deepEqual(batchOf({}), [
       'link add name br0 address aa:c1:ab:00:00:01 type bridge mcast_snooping 0 stp_state 0' +
         ' priority 32768 hello_time 200 max_age 2000 forward_delay 1500 ageing_time 30000',
@@ -57,7 +57,7 @@ describe('service: bridge', () => {
     ]);
   });
 
-  it('takes timers, priorities and costs from its environment', () => {
+  it('reads timers, priorities and costs from the environment', () => {
     const lines = batchOf({
       STP: 'on',
       BRIDGE_PRIORITY: '4096',
@@ -69,7 +69,7 @@ describe('service: bridge', () => {
     assert.equal(lines[4], 'link set dev eth2 type bridge_slave cost 100 priority 32');
   });
 
-  it('refuses what the kernel would', () => {
+  it('rejects invalid values', () => {
     const refuse = (env: Record<string, string>): readonly string[] =>
       (image('bridge').refuse?.(node(env), links) ?? []).map((c) => c.message);
     assert.deepEqual(
@@ -92,14 +92,14 @@ describe('service: bridge', () => {
   });
 });
 
-describe('service: frr', () => {
-  it('takes the options of other people, but for those that put a daemon into the background', () => {
+describe('frr image', () => {
+  it('keeps the configured options, except those that daemonize', () => {
     const text = 'frr_profile="datacenter"\nzebra_options=" -s 9 --daemon -A 127.0.0.1 -d"\n';
     const [, zebra] = start('frr', { '/etc/frr/daemons': text }).services;
     assert.deepEqual(zebra?.argv.slice(1, 7), ['-F', 'datacenter', '-s', '9', '-A', '127.0.0.1']);
   });
 
-  it('has a file of daemons to edit where the lab binds none', () => {
+  it('writes an editable daemons file if the lab binds none', () => {
     const text = start('frr', {}).files['/etc/frr/daemons'] ?? '';
     assert.match(text, /^bgpd=no$/m);
     assert.doesNotMatch(text, /zebra|staticd/);
@@ -110,10 +110,10 @@ describe('service: frr', () => {
     `zebra_options="  -A 127.0.0.1 -s 90000000"`, `ospfd_options=" -d -A 10.0.0.1 -P 0" # why`,
   ].join('\n'); // prettier-ignore
 
-  it('starts zebra first, then what /etc/frr/daemons turns on, in the foreground', () => {
+  it('starts zebra and then the enabled daemons, in the foreground', () => {
     const started = start('frr', { '/etc/frr/daemons': daemons });
     assert.deepEqual(names(started), ['zebra', 'ospfd', 'bfdd']);
-    assert.deepEqual(started.services[0]?.ifPresent, true, 'mgmtd, where there is one');
+    assert.deepEqual(started.services[0]?.ifPresent, true, 'mgmtd is optional');
     assert.deepEqual(started.services[2]?.argv, [
       '/usr/lib/frr/ospfd', '-A', '10.0.0.1', '-P', '0', '--log', 'stdout', '--log-level', 'info',
     ]); // prettier-ignore
@@ -121,7 +121,7 @@ describe('service: frr', () => {
     assert.deepEqual(started.configure, []);
   });
 
-  it('reads that file as a shell does', () => {
+  it('parses the daemons file like a shell', () => {
     const text = `# bgpd=yes
 export ospfd=true
 ripd="1"; isisd='no'
@@ -134,7 +134,7 @@ nhrpd=yes#no
     assert.deepEqual(names(started), ['zebra', 'ripd', 'ospfd', 'pimd', 'nhrpd']);
   });
 
-  it('gives the integrated configuration when all daemons are there', () => {
+  it('loads the integrated configuration once all daemons run', () => {
     const started = start('frr', {
       '/etc/frr/daemons': daemons,
       '/etc/frr/frr.conf': 'router ospf',
@@ -142,7 +142,7 @@ nhrpd=yes#no
     assert.deepEqual(started.configure, [['vtysh', '-b']]);
   });
 
-  it('starts staticd for static routes only', () => {
+  it('starts staticd only for static routes', () => {
     const conf = (text: string): readonly string[] =>
       names(start('frr', { '/etc/frr/frr.conf': text }));
     assert.deepEqual(conf('ip route 10.0.0.0/8 10.0.0.1\n'), ['zebra', 'staticd']);
@@ -151,7 +151,7 @@ nhrpd=yes#no
   });
 });
 
-describe('service: frr, and daemons that its configuration is for', () => {
+describe('frr image: required daemons', () => {
   const notices = (files: Record<string, string>, of = node()): readonly string[] =>
     image('frr').notices?.(of, (path) => files[path]) ?? [];
   const config = `frr defaults traditional
@@ -170,7 +170,7 @@ segment-routing
 `;
   const spoken = ['bgpd', 'ospfd', 'ospf6d', 'bfdd'];
 
-  it('starts them where no file of daemons is bound, and says so', () => {
+  it('starts them with a notice if no daemons file is bound', () => {
     const files = { '/etc/frr/frr.conf': config };
     const started = start('frr', files);
     assert.deepEqual(names(started), ['zebra', ...spoken]);
@@ -182,7 +182,7 @@ segment-routing
     assert.deepEqual(names(start('frr', { '/etc/frr/isisd.conf': '' })), ['zebra', 'isisd']);
   });
 
-  it('names those that a bound file of daemons leaves off', () => {
+  it('reports those that a bound daemons file does not enable', () => {
     const files = { '/etc/frr/frr.conf': config, '/etc/frr/daemons': 'bgpd=yes\nospfd=1\nbfdd=no' };
     assert.deepEqual(names(start('frr', files)), ['zebra', 'bgpd', 'ospfd']);
     assert.match(
@@ -192,7 +192,7 @@ segment-routing
     assert.deepEqual(notices({ ...files, '/etc/frr/frr.conf': 'router bgp 1\n' }), []);
   });
 
-  it('leaves it to a lab whose commands start them', () => {
+  it("does not start them if the lab's commands do", () => {
     const byHand = { ...node(), exec: [['sed', '-i', 's/bgpd=no/bgpd=yes/', '/etc/frr/daemons']] };
     const files = { '/etc/frr/frr.conf': config };
     assert.deepEqual(names(start('frr', files, byHand)), ['zebra']);
@@ -216,13 +216,13 @@ segment-routing
     bfdd: 'bfd\n peer 192.0.2.1',
   }))
     // prettier-ignore
-    it(`knows the lines of ${daemon}`, () => {
+    it(`detects the configuration of ${daemon}`, () => {
       assert.deepEqual(names(start('frr', { '/etc/frr/frr.conf': text })), ['zebra', daemon]);
     });
 });
 
-describe('service: keepalived and firewall', () => {
-  it('waits for the health checker of a keepalived that has no VRRP instance', () => {
+describe('keepalived and firewall images', () => {
+  it('waits for the health checker if keepalived has no VRRP instance', () => {
     const readyPath = (config: string) =>
       start('keepalived', { '/etc/keepalived/keepalived.conf': config }).services[0]?.readyPath;
     const balancer = 'virtual_server 192.0.2.1 80 {\n}\n';
@@ -230,14 +230,14 @@ describe('service: keepalived and firewall', () => {
     assert.equal(readyPath(`${balancer}vrrp_instance a {\n}\n`), '/run/vrrp.pid');
   });
 
-  it("gives keepalived the node's env as definitions", () => {
+  it("passes the node's env to keepalived as definitions", () => {
     const started = start('keepalived', {}, node({ ADVERT: '0.1', B: 'x y', 'not-a-name': '1' }));
     assert.deepEqual(started.files, { '/etc/keepalived/node.conf': '$ADVERT=0.1\n$B=x y\n' });
     assert.deepEqual(names(started), ['keepalived']);
     assert.equal(started.services[0]?.afterExec, true);
   });
 
-  it('starts of a firewall what is bound, the rules before all', () => {
+  it('starts the firewall daemons whose configuration is bound, after loading the rules', () => {
     const all = start('firewall', {
       '/etc/nftables.conf': '',
       '/etc/frr/daemons': 'ospfd=yes',
@@ -253,28 +253,28 @@ describe('service: keepalived and firewall', () => {
   });
 });
 
-describe('service: etcd', () => {
+describe('etcd image', () => {
   const CLUSTER = 'etcd-a=http://10.0.0.1:2380,n=http://10.0.0.2:2380';
   const complaints = (cluster: string): readonly string[] =>
     (image('etcd').refuse?.(node({ ETCD_INITIAL_CLUSTER: cluster }), []) ?? []).map(
       ({ message }) => message,
     );
 
-  it('is called as its node, and speaks from the address that the cluster has for it', () => {
+  it("uses the node's name and advertises its address from the cluster list", () => {
     const [service] = start('etcd', {}, node({ ETCD_INITIAL_CLUSTER: CLUSTER })).services;
     assert.equal(service?.env?.['ETCD_NAME'], 'n');
     assert.equal(service.env['ETCD_INITIAL_ADVERTISE_PEER_URLS'], 'http://10.0.0.2:2380');
     assert.equal(service.env['ETCD_ADVERTISE_CLIENT_URLS'], 'http://10.0.0.2:2379');
   });
 
-  it('leaves what the lab says, and is ready at the port that it is given', () => {
+  it("keeps the lab's variables and waits for the configured port", () => {
     const env = { ETCD_DATA_DIR: '/data', ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:4001' };
     const [service] = start('etcd', {}, node(env)).services;
     assert.equal(service?.readyPort, 4001);
     assert.ok(!('ETCD_DATA_DIR' in (service.env ?? {})));
   });
 
-  it('refuses a cluster without the node, and what is no member', () => {
+  it('rejects a cluster without the node, and invalid members', () => {
     assert.deepEqual(complaints(CLUSTER), []);
     assert.deepEqual(complaints('etcd-a=http://10.0.0.1:2380'), [
       "ETCD_INITIAL_CLUSTER has no member 'n'",
@@ -285,13 +285,13 @@ describe('service: etcd', () => {
   });
 });
 
-describe('service: postgres', () => {
+describe('postgres image', () => {
   const files = (env: Record<string, string>): Readonly<Record<string, string>> =>
     start('postgres', {}, node(env)).files;
   const wrong = (env: Record<string, string>): readonly string[] =>
     (image('postgres').refuse?.(node(env), []) ?? []).map(({ message }) => message);
 
-  it('writes what the lab sets after its own settings, which it so replaces', () => {
+  it("writes the lab's settings last, so that they override the defaults", () => {
     const env = { POSTGRES_SYNCHRONOUS: 'pg-b', POSTGRES_SETTINGS: 'jit=on; work_mem = 8MB' };
     const text = files(env)['/etc/postgresql/postgresql.conf'] ?? '';
     assert.match(text, /^synchronous_standby_names = '"pg-b"'$/m);
@@ -299,32 +299,32 @@ describe('service: postgres', () => {
     assert.match(text, /^work_mem = 8MB$/m);
   });
 
-  it('tells the server whom it follows', () => {
+  it("passes the primary's address to a standby", () => {
     const [service] = start('postgres', {}, node({ POSTGRES_FOLLOWS: '10.0.0.1' })).services;
     assert.deepEqual(service?.env, { NODE: 'n', FOLLOWS: '10.0.0.1' });
   });
 
-  it('refuses what is no setting and no address', () => {
+  it('rejects invalid settings and addresses', () => {
     assert.deepEqual(wrong({ POSTGRES_SETTINGS: 'jit=off;', POSTGRES_FOLLOWS: 'pg-a:5433' }), []);
     assert.deepEqual(wrong({ POSTGRES_SETTINGS: 'jit' }), ["'jit' is not a valid setting"]);
     assert.deepEqual(wrong({ POSTGRES_FOLLOWS: 'a b' }), ["'a b' is not a valid address"]);
   });
 });
 
-describe('service: redis', () => {
+describe('redis image', () => {
   const services = (env: Record<string, string>): readonly string[] =>
     names(start('redis', {}, node(env)));
   const wrong = (env: Record<string, string>): readonly (string | undefined)[] =>
     (image('redis').refuse?.(node(env), []) ?? []).map(({ variable }) => variable);
 
-  it('is a server, a sentinel, or both', () => {
+  it('runs a server, a sentinel, or both', () => {
     assert.deepEqual(services({}), ['redis']);
     assert.deepEqual(services({ SENTINEL_WATCHES: '10.0.0.1' }), ['redis', 'sentinel']);
     const alone = { SENTINEL_WATCHES: '10.0.0.1', REDIS_SERVER: 'off' };
     assert.deepEqual(services(alone), ['sentinel']);
   });
 
-  it('writes the settings of both into their files', () => {
+  it('writes the server and sentinel settings to their files', () => {
     const env = {
       ...{ REDIS_FOLLOWS: '10.0.0.1:6380', REDIS_SETTINGS: 'min-replicas-to-write 1' },
       ...{ SENTINEL_WATCHES: '10.0.0.1', SENTINEL_SETTINGS: 'down-after-milliseconds 5000' },
@@ -338,18 +338,18 @@ describe('service: redis', () => {
     assert.match(sentinel, /^sentinel down-after-milliseconds mymaster 5000$/m);
   });
 
-  it('refuses what would run nothing, or follow nobody', () => {
+  it('rejects a node without services, an invalid address and an invalid quorum', () => {
     assert.deepEqual(wrong({ REDIS_SERVER: 'off' }), ['REDIS_SERVER']);
     assert.deepEqual(wrong({ REDIS_FOLLOWS: 'a b' }), ['REDIS_FOLLOWS']);
     assert.deepEqual(wrong({ SENTINEL_QUORUM: '0' }), ['SENTINEL_QUORUM']);
   });
 });
 
-describe('service: mariadb', () => {
+describe('mariadb image', () => {
   const wrong = (env: Record<string, string>): readonly string[] =>
     (image('mariadb').refuse?.(node(env), []) ?? []).map(({ variable }) => variable);
 
-  it('refuses a time until its restart that is none, and a node that is no member', () => {
+  it('rejects an invalid restart delay and a node that is not a member', () => {
     const member = { GALERA_MEMBERS: '10.0.0.1,10.0.0.2', GALERA_ADDRESS: '10.0.0.2' };
     assert.deepEqual(wrong({ ...member, MARIADB_RESTART: '5' }), []);
     assert.deepEqual(wrong({ ...member, MARIADB_RESTART: '5s' }), ['MARIADB_RESTART']);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { adviceFor } from '../../../src/service/tools.ts';
 
-describe('a program that a node has not', () => {
-  it('is in another image of ours', () => {
+describe('adviseOnMissingProgram', () => {
+  it('suggests a built-in image that has the program', () => {
     assert.match(adviceFor('mtr') ?? '', /use the image tools, which includes it/);
     assert.match(adviceFor('birdc') ?? '', /use the image bird, which includes it/);
   });
 
-  it('can be had beside any image, by the package that has it', () => {
+  it('suggests adding the package that has the program', () => {
     assert.match(adviceFor('mtr') ?? '', /packages: \[mtr-tiny\]/);
     assert.match(adviceFor('ovs-vsctl') ?? '', /packages: \[openvswitch-switch\]/);
     assert.match(
@@ -16,11 +16,11 @@ describe('a program that a node has not', () => {
     );
   });
 
-  it('is fetched with an image of other people where Debian has it not', () => {
+  it('suggests pulling an image if Debian lacks the program', () => {
     assert.match(adviceFor('netperf') ?? '', /chaos images pull/);
   });
 
-  it('may be known to nobody', () => {
+  it('returns undefined for an unknown program', () => {
     for (const program of ['frobnicate', 'constructor'])
       assert.equal(adviceFor(program), undefined);
   });

@@ -25,7 +25,7 @@ const here: UndoPlace = {
     }),
 };
 
-describe('executing what undoes an act', () => {
+describe('executeUndo', () => {
   const directory = scratch();
   const at = (name: string): string => join(directory.path(), name);
 
@@ -33,13 +33,13 @@ describe('executing what undoes an act', () => {
     return { do: 'run', node: mark, argv: ['sh', '-c', script], rc: 0, ...more };
   };
 
-  it('runs a command, and tells what it said', async () => {
+  it('runs a command and returns its output', async () => {
     const said = await executeUndo(sh('echo well; exit 3', { rc: 3 }), here);
     assert.equal(said, 'r1: sh -c echo well; exit 3: well');
     await assert.rejects(executeUndo(sh('echo no >&2; false'), here), /exit code 1: no/);
   });
 
-  it('runs none where all is as it was', async () => {
+  it('skips the command if the snapshot is unchanged', async () => {
     const look = { argv: ['cat', at('state')], said: 'b\n\na\n' };
     const act = sh(`echo ran >${at('ran')}`, { look, shown: 'as it was' });
     writeFileSync(at('state'), 'a\nb\n');
@@ -50,7 +50,7 @@ describe('executing what undoes an act', () => {
     assert.equal(existsSync(at('ran')), true);
   });
 
-  it('tries something else where all is not as it was', async () => {
+  it('runs the fallback command if the snapshot still differs', async () => {
     const look = { argv: ['cat', at('state')], said: 'a\n', of: 'its state' };
     writeFileSync(at('state'), 'b\n');
     const otherwise = ['sh', '-c', `echo a >${at('state')}`];
@@ -58,7 +58,7 @@ describe('executing what undoes an act', () => {
     assert.equal(await executeUndo(act, here), 'back');
   });
 
-  it('judges by what must be as it was, not by the exit code', async () => {
+  it('decides by the snapshot, not by the exit code', async () => {
     const look = { argv: ['cat', at('state')], said: 'a\n', of: 'its state' };
     writeFileSync(at('state'), 'b\n');
     const back = sh(`echo a >${at('state')}; false`, { look, shown: 'back' });
@@ -97,7 +97,7 @@ describe('executing what undoes an act', () => {
     await assert.rejects(executeUndo(file, absent(true)), /its file could not be restored/);
   });
 
-  it('lets stopped processes go on, and no others of the same pid', async () => {
+  it('resumes a stopped process, but not another one with the same PID', async () => {
     const child = spawn('sleep', ['60']);
     try {
       const { pid = 0 } = child;
@@ -117,7 +117,7 @@ describe('executing what undoes an act', () => {
     }
   });
 
-  it('removes directories that bear our name, and no others', async () => {
+  it('removes only directories with a chaos name', async () => {
     const ours = at('clab-chaos-x');
     const other = at('other');
     for (const path of [ours, other]) mkdirSync(join(path, 'in'), { recursive: true });
@@ -128,7 +128,7 @@ describe('executing what undoes an act', () => {
     assert.equal(existsSync(other), true);
   });
 
-  it('says what only the engine can', async () => {
+  it('rejects actions that only the engine can execute', async () => {
     const acts = [
       { do: 'start-service', node: 'r1', service: 'zebra' },
       { do: 'turn-on', node: 'r1' },

@@ -59,7 +59,7 @@ describe('undo journal', () => {
     diary = new Diary(50);
   });
 
-  it('writes down before it acts, and undoes backwards', async () => {
+  it('journals a step before applying it, and undoes in reverse order', async () => {
     const scope = diary.journal.scope('cut', never);
     await scope.step(diary.step('a'));
     await scope.step(diary.step('b'));
@@ -72,14 +72,14 @@ describe('undo journal', () => {
     assert.deepEqual(failures, []);
   });
 
-  it('undoes once, however often it is asked', async () => {
+  it('undoes a step only once', async () => {
     await diary.journal.scope('cut', never).step(diary.step('a'));
     await Promise.all([diary.journal.undo('cut'), diary.journal.undoAll()]);
     await diary.journal.undo('cut');
     assert.equal(diary.lines.filter((line) => line === 'undo a').length, 1);
   });
 
-  it('undoes an act that is going on when it is over', async () => {
+  it('waits for a change in progress before undoing it', async () => {
     diary = new Diary(600_000);
     const scope = diary.journal.scope('cut', never);
     let end = (): void => undefined;
@@ -100,13 +100,13 @@ describe('undo journal', () => {
     assert.deepEqual(diary.lines.indexOf('undo a') > diary.lines.indexOf('did a'), true);
   });
 
-  it('undoes an act that is never over all the same', async () => {
+  it('undoes a change that never finishes', async () => {
     const scope = diary.journal.scope('cut', never);
     void scope.step(diary.step('b', { act: () => new Promise<void>(() => undefined) }));
     assert.deepEqual((await diary.journal.undoAll()).shown, ['b is as it was']);
   });
 
-  it('goes on after a failure, and tries again at the end', async () => {
+  it('continues after a failure, and retries it at the end', async () => {
     const scope = diary.journal.scope('cut', never);
     await scope.step(diary.step('a'));
     diary.instead.set('b', () => Promise.reject(new Error('no way back')));
@@ -117,7 +117,7 @@ describe('undo journal', () => {
     assert.deepEqual((await diary.journal.undoAll()).failures, ['undo b: no way back']);
   });
 
-  it('gives up a step that takes too long, and does the others', async () => {
+  it('abandons a step that times out, and undoes the others', async () => {
     const scope = diary.journal.scope('cut', never);
     await scope.step(diary.step('a'));
     diary.instead.set('b', () => new Promise(() => undefined));
@@ -127,7 +127,7 @@ describe('undo journal', () => {
     assert.deepEqual(shown, ['a is as it was']);
   });
 
-  it('tells what does not start again from what cannot be undone', async () => {
+  it('distinguishes restart failures from undo failures', async () => {
     const scope = diary.journal.scope('cut', never);
     const starts = (service: string): UndoAct => ({ do: 'start-service', node: 'r1', service });
     await scope.step(diary.step('a', { undo: starts('a') }));
@@ -140,14 +140,14 @@ describe('undo journal', () => {
     assert.deepEqual(notReady, ['undo b: the undo timed out after 0.05 s']);
   });
 
-  it('undoes what failed half-way', async () => {
+  it('undoes a change that failed halfway', async () => {
     const scope = diary.journal.scope('cut', never);
     await assert.rejects(scope.step(diary.step('a', { act: fail('refused') })), /refused/);
     await diary.journal.undo('cut');
     assert.deepEqual(diary.lines, ['1 planned', '1 act-failed', '1 undoing', 'undo a', '1 undone']);
   });
 
-  it('does nothing, and writes nothing, once aborted', async () => {
+  it('applies and journals nothing after an abort', async () => {
     const abort = new AbortController();
     const scope = diary.journal.scope('cut', abort.signal);
     await scope.step(diary.step('a'));
@@ -157,7 +157,7 @@ describe('undo journal', () => {
     assert.deepEqual((await diary.journal.undo('cut')).shown, ['a is as it was']);
   });
 
-  it('lets go of what is its own first, and tells what it saw last', async () => {
+  it('releases resources before the undo, and builds the message after it', async () => {
     await diary.journal.scope('cut', never).step(
       diary.step('a', {
         letGo: () => {
@@ -171,14 +171,14 @@ describe('undo journal', () => {
     assert.deepEqual(diary.lines.slice(-4), ['1 undoing', 'let go', 'undo a', '1 undone']);
   });
 
-  it('keeps faults apart', async () => {
+  it('undoes each owner separately', async () => {
     await diary.journal.scope('cut', never).step(diary.step('a'));
     await diary.journal.scope('kill', never).step(diary.step('b'));
     assert.deepEqual((await diary.journal.undo('cut')).shown, ['a is as it was']);
     assert.deepEqual((await diary.journal.undoAll()).shown, ['b is as it was']);
   });
 
-  it('does not let one owner wait for another, but the end of the run for both', async () => {
+  it('undoes owners concurrently, and waits for all of them at the end', async () => {
     await diary.journal.scope('slow', never).step(diary.step('a'));
     await diary.journal.scope('quick', never).step(diary.step('b'));
     let end: ((said: string) => void) | undefined;
@@ -192,7 +192,7 @@ describe('undo journal', () => {
     assert.deepEqual((await all).shown, []);
   });
 
-  it('is a file of one JSON object a line', async () => {
+  it('writes one JSON object per line', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'undo-'));
     try {
       const path = join(directory, 'undo.ndjson');

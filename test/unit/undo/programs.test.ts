@@ -20,8 +20,8 @@ const node = {
   exec: (argv, options) => collect(spawn(argv[0], argv.slice(1)), argv, options),
 };
 
-describe('a program that is started again', () => {
-  it('has its arguments, environment and directory, and is left alone where it runs', async () => {
+describe('startPrograms', () => {
+  it('restores the arguments, environment and directory, and skips a running program', async () => {
     const env = { PATH: process.env.PATH, WORDS: "it's a $test" };
     // nobody else on this machine sleeps for so long
     const argv = ['sleep', `98.${process.pid}`];
@@ -47,7 +47,7 @@ describe('a program that is started again', () => {
     }
   });
 
-  it('may be a script, which has a name of its own', async () => {
+  it('restarts a script under its original process name', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
     const script = join(directory, 'a-script-with-a-name');
     writeFileSync(script, '#!/bin/sh -e\nsleep 95\n', { mode: 0o755 });
@@ -65,13 +65,13 @@ describe('a program that is started again', () => {
     }
   });
 
-  it('is said not to start when it ends at once', async () => {
+  it('fails if the program exits immediately', async () => {
     const gone = { command: 'false', argv: ['false'], env: [], directory: '/' };
     const act = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [gone] };
     await assert.rejects(startPrograms(act, node), /srv: false failed to restart/);
   });
 
-  describe('and ends after a while', () => {
+  describe('with a program that exits after its restart', () => {
     const program = {
       command: 'sleep',
       argv: ['sleep', `97.${process.pid}`],
@@ -91,23 +91,23 @@ describe('a program that is started again', () => {
       return again;
     }
 
-    it('is started when it is gone, though it was there a moment ago', async () => {
+    it('restarts it even if it was still visible a moment ago', async () => {
       for (let i = 0; i < 5; i++) await endedAgain();
     });
 
-    it('was not started again', async () => {
+    it('reports the exit', async () => {
       const again = await endedAgain();
       assert.deepEqual(await again.ended(), ['srv: sleep was restarted but is no longer running']);
-      assert.deepEqual(await again.ended(), [], 'said once');
+      assert.deepEqual(await again.ended(), [], 'reported only once');
     });
 
-    it('is as it was wanted when a fault has ended it for good', async () => {
+    it('does not report it if a fault terminated it permanently', async () => {
       const again = await endedAgain();
       await again.note({ do: 'nothing', ended: [{ node: 'srv', name: 'sleep' }] });
       assert.deepEqual(await again.ended(), []);
     });
 
-    it('is gone with the power of its node', async () => {
+    it('does not report it after its node has rebooted', async () => {
       const again = await endedAgain();
       await again.note({ do: 'turn-on', node: 'srv' });
       assert.deepEqual(await again.ended(), []);

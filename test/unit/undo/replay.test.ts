@@ -28,7 +28,7 @@ import { undoRun } from '../../../src/undo/undo-run.ts';
 const never = new AbortController().signal;
 const canEnterNamespaces = process.getuid?.() === 0;
 
-describe('replaying the journal of a dead engine', () => {
+describe('replayJournal', () => {
   let directory = '';
   let path = '';
   const at = (name: string): string => join(directory, name);
@@ -67,7 +67,7 @@ describe('replaying the journal of a dead engine', () => {
     file.close();
   }
 
-  it('undoes what is left, last first, and once', async () => {
+  it('undoes the remaining steps once, in reverse order', async () => {
     await leave(async (scope, journal) => {
       await make(journal.scope('over', never), 'chaos-over');
       await make(scope, 'chaos-a');
@@ -89,12 +89,12 @@ describe('replaying the journal of a dead engine', () => {
     assert.equal(states().length, lines);
   });
 
-  it('has nothing to do where there is no journal', async () => {
+  it('does nothing if there is no journal', async () => {
     const { undone, failures } = await replayJournal(path);
     assert.deepEqual([...undone, ...failures], []);
   });
 
-  it('reads a journal whose last line was cut off anywhere', async () => {
+  it('reads a journal that is truncated at any point', async () => {
     await leave(async (scope) => {
       await make(scope, 'chaos-a');
       await make(scope, 'chaos-b');
@@ -108,12 +108,12 @@ describe('replaying the journal of a dead engine', () => {
       const { failures } = await replayJournal(path);
       assert.deepEqual(failures, []);
       const isPlanned = bytes >= whole.indexOf('\n', secondPlanned);
-      assert.deepEqual(made(), isPlanned ? [] : ['chaos-b'], `cut at ${bytes}`);
+      assert.deepEqual(made(), isPlanned ? [] : ['chaos-b'], `truncated at ${bytes}`);
       assert.equal(stepsLeftIn(path).length, 0);
     }
   });
 
-  it('goes on after what fails, which stays in the journal', async () => {
+  it('continues after a failure, and keeps the failed step in the journal', async () => {
     await leave(async (scope) => {
       await make(scope, 'chaos-a');
       await make(scope, 'chaos-b', { do: 'start-service', node: 'r1', service: 'zebra' });
@@ -131,7 +131,7 @@ describe('replaying the journal of a dead engine', () => {
     assert.equal((await replayJournal(path)).failures.length, 1);
   });
 
-  it('has time for each, and for all of it', async function () {
+  it('applies a timeout per step and a total timeout', async function () {
     if (!canEnterNamespaces) this.skip();
     const slow = await started('sh', ['-c', 'trap "" TERM; while :; do sleep 1; done']);
     const node = { name: 'r1', init: slow.mark };
@@ -153,7 +153,7 @@ describe('replaying the journal of a dead engine', () => {
     }
   });
 
-  it('takes turns with whoever is at it', async () => {
+  it('waits for a concurrent replay', async () => {
     await leave(async (scope) => {
       for (const name of ['a', 'b', 'c']) await make(scope, `chaos-${name}`);
     });
@@ -162,7 +162,7 @@ describe('replaying the journal of a dead engine', () => {
     assert.deepEqual(made(), []);
   });
 
-  it('leaves the journal of a living engine alone', async () => {
+  it('does not touch the journal of a running engine', async () => {
     const file = journalFile(path);
     const journal = new UndoJournal(file, () => Promise.resolve(''));
     await make(journal.scope('cut', never), 'chaos-a');
@@ -173,7 +173,7 @@ describe('replaying the journal of a dead engine', () => {
     assert.deepEqual(made(), []);
   });
 
-  it('finds a node again by its first process, and no other one', async function () {
+  it('finds a node by its init process, and ignores a reused PID', async function () {
     if (!canEnterNamespaces) this.skip();
     const one = await started('sleep', ['60']);
     const touch = ['touch', at('ran')];
@@ -196,7 +196,7 @@ describe('replaying the journal of a dead engine', () => {
     assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
   });
 
-  it('takes a command that has nothing to undo for what it is, if the engine died at it', async function () {
+  it('accepts a failing undo command if the engine died during that step', async function () {
     if (!canEnterNamespaces) this.skip();
     const one = await started('sleep', ['60']);
     const undo: UndoAct = {
@@ -223,7 +223,7 @@ describe('replaying the journal of a dead engine', () => {
     }
   });
 
-  it('has not started a program again that ends after a while', async function () {
+  it('fails if a restarted program exits shortly afterwards', async function () {
     if (!canEnterNamespaces) this.skip();
     const one = await started('sleep', ['60']);
     const argv = ['sleep', `96.${String(process.pid)}`];
@@ -258,7 +258,7 @@ describe('replaying the journal of a dead engine', () => {
     }
   });
 
-  it('forgets a run when nothing is left of it, and says in its host log what it did', async () => {
+  it('unregisters a run once it is fully undone, and records the cleanup in its host log', async () => {
     const runs = new ActingRuns(at('runs'));
     const { mark, child } = await started('sleep', ['60']);
     const run = { runDirectory: directory, runner: mark, engine: null };
@@ -286,7 +286,7 @@ describe('replaying the journal of a dead engine', () => {
     );
   });
 
-  it('does nothing that somebody else has written, and writes nothing for him', async function () {
+  it('neither executes nor writes files that another user controls', async function () {
     if (process.getuid?.() !== 0) this.skip();
     const runs = new ActingRuns(at('runs'));
     const runner = { pid: 1, startTicks: '0', command: 'node' };
@@ -310,7 +310,7 @@ describe('replaying the journal of a dead engine', () => {
     assert.deepEqual(readRun(file), run);
   });
 
-  it('registers a run while the last one of others ends', async () => {
+  it('registers a run while another process removes its last one', async () => {
     const program = fileURLToPath(new URL('./programs/register-and-forget.ts', import.meta.url));
     const argv = ['--import', 'tsx', program, at('runs')];
     const both = [1, 2].map(() => spawn(process.execPath, argv, { stdio: 'inherit' }));
@@ -322,7 +322,7 @@ describe('replaying the journal of a dead engine', () => {
     assert.equal(existsSync(at('runs')), false);
   });
 
-  it('ends all of an engine and nobody else', async () => {
+  it("ends all processes of the engine's session, and no others", async () => {
     const script = 'sleep 60 & sleep 60 & echo up; wait';
     const engine = spawn('sh', ['-c', script], {
       detached: true,

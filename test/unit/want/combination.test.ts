@@ -11,19 +11,19 @@ function impair(fault: string, impairment: Impairment, match: FrameClass = {}): 
   return { link: 'dci', direction: 'a>b', kind: 'impair', fault, match, impairment };
 }
 
-describe('refused combinations', () => {
+describe('findFaultConflict', () => {
   const pairs: readonly [string, Impairment, Impairment][] = [
     ['two loss models', { gemodel }, { fourState }],
     ['two reorders', { reorderRatio: 0.1 }, { reorderRatio: 0.2 }],
     ['two slots', { slotMinNs: 1, slotMaxNs: 2 }, { slotMinNs: 1, slotMaxNs: 2 }],
   ];
   for (const [name, first, second] of pairs) {
-    it(`refuses ${name} of the same frames, naming both faults`, () => {
+    it(`rejects ${name} on the same frames and names both faults`, () => {
       const refusal = refuseCombination([impair('one', first), impair('two', second)]);
       assert.deepEqual(refusal?.faults, ['one', 'two']);
     });
 
-    it(`accepts ${name} of different frames or directions`, () => {
+    it(`accepts ${name} on different frames or directions`, () => {
       const vrrp = impair('two', second, { protocol: 'vrrp' });
       assert.equal(refuseCombination([impair('one', first), vrrp]), undefined);
       const back: WireWant = { ...impair('two', second), direction: 'b>a' };
@@ -31,7 +31,7 @@ describe('refused combinations', () => {
     });
   }
 
-  it('refuses a fifth class of impaired frames on one direction', () => {
+  it('rejects a fifth impaired traffic class in one direction', () => {
     const classes = [60, 100, 200, 300, 400].map((largerThanBytes, i) =>
       impair(`f${String(i)}`, { delayNs: 1 }, { largerThanBytes }),
     );
@@ -39,14 +39,14 @@ describe('refused combinations', () => {
     assert.deepEqual(refuseCombination(classes)?.faults, ['f0', 'f4']);
   });
 
-  it('counts no class that is only lost or doubled: rules do that', () => {
+  it('does not count classes that have only loss or duplication', () => {
     const classes = [60, 100, 200, 300, 400, 500].map((largerThanBytes, i) =>
       impair(`f${String(i)}`, { lossRatio: 0.1, duplicateRatio: 0.1 }, { largerThanBytes }),
     );
     assert.equal(refuseCombination(classes), undefined);
   });
 
-  it('does not depend on the order, but for which fault is named first', () => {
+  it('finds a conflict regardless of the order of the effects', () => {
     fc.assert(
       fc.property(anyWants, (wants) => {
         const there = refuseCombination(wants) === undefined;

@@ -21,12 +21,12 @@ function only(wants: readonly WireWant[]): DirectionState {
   return state;
 }
 
-describe('composition of wants', () => {
-  it('is nothing for nothing', () => {
+describe('composeStates', () => {
+  it('returns no states for no effects', () => {
     assert.equal(compose([]).size, 0);
   });
 
-  it('does not depend on the order of the wants', () => {
+  it('does not depend on the order of the effects', () => {
     fc.assert(
       fc.property(
         anyWants.chain((wants) =>
@@ -40,7 +40,7 @@ describe('composition of wants', () => {
     );
   });
 
-  it('of one direction is not changed by wants of another', () => {
+  it('keeps directions independent of each other', () => {
     fc.assert(
       fc.property(anyWants, anyWants, (some, others) => {
         const here = some.map((want) => ({ ...want, link: 'here' }));
@@ -52,7 +52,7 @@ describe('composition of wants', () => {
     );
   });
 
-  it('gives back the state before when a want comes and goes', () => {
+  it('restores the previous state when an effect is removed', () => {
     fc.assert(
       fc.property(anyWants, anyWant, (wants, guest) => {
         const before = compose(wants);
@@ -63,12 +63,12 @@ describe('composition of wants', () => {
     );
   });
 
-  it('keeps the reasons of a cut apart', () => {
+  it('lists each fault that causes a cut once', () => {
     const cut = (fault: string): WireWant => ({ ...at, kind: 'cut', fault });
     assert.deepEqual(only([cut('b'), cut('a'), cut('b')]).cut, ['a', 'b']);
   });
 
-  it('adds delays, joins jitters, and takes the smallest rate and queue', () => {
+  it('adds delays, combines jitters, and takes the lowest rate and queue limit', () => {
     const state = only([
       impair('x', { delayNs: 10e6, jitterNs: 2e6, rateBitPerSec: 5e6, limitPackets: 50 }),
       impair('y', { delayNs: 5e6, jitterNs: 1e6, distribution: 'normal', rateBitPerSec: 2e6 }),
@@ -80,10 +80,10 @@ describe('composition of wants', () => {
     ]);
     assert.equal(state.rateBitPerSec, 2e6);
     assert.equal(state.limitPackets, 50);
-    assert.equal(state.whole.rateBitPerSec, 0, 'the rate is the link’s, not the netem’s');
+    assert.equal(state.whole.rateBitPerSec, 0, 'the rate belongs to the link, not to the netem');
   });
 
-  it('makes loss and duplicates rules of their own, one a fault', () => {
+  it('turns loss and duplication into one rule per fault', () => {
     const state = only([
       impair('x', { lossRatio: 0.3, duplicateRatio: 0.1 }),
       { ...at, kind: 'drop', fault: 'w', match: { protocol: 'vrrp' }, ratio: 0.2 },
@@ -97,12 +97,12 @@ describe('composition of wants', () => {
     assert.deepEqual(state.impairs, [], 'nothing is left for netem');
   });
 
-  it('combines corruption as independent', () => {
+  it('combines corruption ratios as independent probabilities', () => {
     const netem = composeNetem([{ corruptRatio: 0.1 }, { corruptRatio: 0.2 }]);
     assert.ok(Math.abs(netem.corruptRatio - 0.28) < 1e-12);
   });
 
-  it('keeps what is wanted of a class out of what is wanted of every frame', () => {
+  it('keeps class impairments separate from those for all frames', () => {
     const state = only([
       impair('x', { delayNs: 1 }),
       { ...at, kind: 'impair', fault: 'y', match: { protocol: 'bgp' }, impairment: { delayNs: 2 } },

@@ -15,12 +15,12 @@ function moments(parts: readonly JitterPart[]): { mean: number; sd: number; thir
 function near(actual: number, expected: number, tolerance: number): void {
   assert.ok(
     Math.abs(actual - expected) <= tolerance,
-    `${String(actual)} is not ${String(expected)}`,
+    `expected ${String(actual)} to be close to ${String(expected)}`,
   );
 }
 
-describe('tables of delay distributions', () => {
-  it('are those of iproute2 (first, middle and last entries of its 6.1 files)', () => {
+describe('buildDelayTable', () => {
+  it('matches the first, middle and last entries of the iproute2 6.1 tables', () => {
     const of = (distribution: JitterPart['distribution']): Int16Array =>
       delayTable([{ jitterNs: TABLE_SCALE * 1000, distribution }]).table;
     const expected: readonly [JitterPart['distribution'], readonly number[]][] = [
@@ -36,7 +36,7 @@ describe('tables of delay distributions', () => {
     }
   });
 
-  it('spread by the jitter: uniform over ± jitter, normal with it as standard deviation', () => {
+  it('uses the jitter as the half-range for uniform and as the standard deviation for normal', () => {
     const uniform = moments([{ jitterNs: 5e6, distribution: 'uniform' }]);
     near(uniform.mean, 0, 1000);
     near(uniform.sd, 5e6 / Math.sqrt(3), 5000);
@@ -45,7 +45,7 @@ describe('tables of delay distributions', () => {
     near(normal.sd, 5e6, 25_000);
   });
 
-  it('of a sum have the moments of the sum', () => {
+  it('preserves the moments of a sum of jitters', () => {
     const parts: JitterPart[] = [
       { jitterNs: 3e6, distribution: 'uniform' },
       { jitterNs: 2e6, distribution: 'pareto' },
@@ -65,7 +65,7 @@ describe('tables of delay distributions', () => {
     near(Math.cbrt(sum.third), Math.cbrt(total((m) => m.third)), sd / 20);
   });
 
-  it('of two equal uniform jitters is the triangle', () => {
+  it('gives a triangular distribution for two equal uniform jitters', () => {
     const part: JitterPart = { jitterNs: 5e6, distribution: 'uniform' };
     const { jitterNs, table } = delayTable([part, part]);
     for (const p of [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99]) {
@@ -77,7 +77,7 @@ describe('tables of delay distributions', () => {
     }
   });
 
-  it('without jitter there is none', () => {
+  it('returns an empty table without jitter', () => {
     assert.deepEqual(delayTable([]), { jitterNs: 0, table: new Int16Array(0) });
   });
 });

@@ -4,8 +4,8 @@ import { doseFigure } from '../../../src/want/dose.ts';
 
 const loss = { quantity: 'loss', ratio: 0.3 } as const;
 
-describe('doses', () => {
-  it('of no frame are not measured', () => {
+describe('computeMeasuredEffect', () => {
+  it('returns no measurement when no frame was seen', () => {
     assert.deepEqual(doseFigure(loss, { seen: 0, hit: 0 }, 1e9), {
       asked: 0.3,
       measured: null,
@@ -13,19 +13,19 @@ describe('doses', () => {
     });
   });
 
-  it('have Wilson’s interval (figures: 176 of 603, z = 3.2905)', () => {
+  it('returns the Wilson interval for 176 of 603 with z = 3.2905', () => {
     const { measured, interval } = doseFigure(loss, { seen: 603, hit: 176 }, 1e9);
     assert.equal(measured, 176 / 603);
     const [low, high] = interval ?? [NaN, NaN];
     assert.ok(Math.abs(low - 0.23505) < 1e-4 && Math.abs(high - 0.35604) < 1e-4, `${low} ${high}`);
   });
 
-  it('stay within 0 and 1, and say how little one frame tells', () => {
+  it('stays within 0 and 1, and gives a wide interval for one frame', () => {
     assert.deepEqual(doseFigure({ quantity: 'cut' }, { seen: 1, hit: 1 }, 1e9).interval?.[1], 1);
     assert.ok((doseFigure({ quantity: 'cut' }, { seen: 1, hit: 1 }, 1e9).interval?.[0] ?? 1) < 0.1);
   });
 
-  it('contain the true share as often as they promise', () => {
+  it('contains the true ratio as often as the confidence level promises', () => {
     const random = randomStream(1, 'dose');
     let missed = 0;
     for (let run = 0; run < 3000; run++) {
@@ -38,7 +38,7 @@ describe('doses', () => {
     assert.ok(missed <= 10, String(missed));
   });
 
-  it('are wider where neighbouring frames share their fate', () => {
+  it('widens the interval when consecutive frames are correlated', () => {
     const width = (dependence?: Parameters<typeof doseFigure>[0]): number => {
       const [low, high] = doseFigure(dependence, { seen: 10_000, hit: 3000 }, 100e9).interval ?? [
         0, 0,

@@ -23,17 +23,17 @@ function impaired(...protocols: readonly ProtocolClass[]): DirectionState {
 const bits = (steered: ReturnType<typeof steer>): string =>
   steered.map(({ key, bit }) => `${key}:${String(bit)}`).join(' ');
 
-describe('steering of impaired classes', () => {
-  it('gives each class a bit of its own', () => {
+describe('traffic class steering', () => {
+  it('gives each class a separate bit', () => {
     assert.equal(bits(steer([], impaired('vrrp', 'bgp'))), 'bgp:0 vrrp:1');
   });
 
-  it('lets a class that stays keep its bit, so that none of its frames is overtaken', () => {
+  it('keeps the bit of an existing class, so that its frames are not overtaken', () => {
     const before = steer([], impaired('bgp', 'vrrp'));
     assert.equal(bits(steer(before, impaired('vrrp', 'arp'))), 'arp:0 vrrp:1');
   });
 
-  it('steers a healed class until its band has run dry', () => {
+  it('steers a cleared class until its band has drained', () => {
     const before = steer([], impaired('bgp', 'vrrp'));
     const after = steer(before, impaired('vrrp'), () => false);
     assert.equal(bits(after), 'bgp:0 vrrp:1');
@@ -41,7 +41,7 @@ describe('steering of impaired classes', () => {
     assert.equal(bits(steer(after, impaired('vrrp'), () => true)), 'vrrp:1');
   });
 
-  it('takes the bit of a healed class only when no other is free', () => {
+  it('reuses the bit of a cleared class only when no other is free', () => {
     const four = steer([], impaired('bgp', 'vrrp', 'ospf', 'arp'));
     const lingering = steer(four, impaired('vrrp', 'ospf', 'arp'), () => false);
     const freed = lingering.find(({ key }) => key === 'bgp')?.bit;
@@ -50,7 +50,7 @@ describe('steering of impaired classes', () => {
     assert.equal(after.length, 4);
   });
 
-  it('gives a frame of several classes what all of them want', () => {
+  it('combines the impairments for a frame in several classes', () => {
     const netems = bandNetems(steer([], impaired('bgp', 'ipv4')));
     const delays = [...netems].map(([band, { delayNs }]) => [band, delayNs / 1e6]);
     assert.deepEqual(delays, [

@@ -17,7 +17,7 @@ async function find(fails, tries = 3) {
     const outcome = { true: 'fails', false: 'holds', null: 'unknown' }[fails(has, draw)];
     return { outcome, observed: '', directory: '' };
   });
-  assert.equal(new Set(made).size, made.length, 'a run was made twice');
+  assert.equal(new Set(made).size, made.length, 'a run was executed twice');
   return { ...finding, made, text: findingSentences(finding, { steps }).join(' ') };
 }
 
@@ -77,7 +77,7 @@ describe('findCauses', () => {
     });
   }
 
-  it('proves the cause of a failure that comes every other time, given more tries', async () => {
+  it('finds the cause of a failure that occurs in every other run, given more tries', async () => {
     const fails = (has, draw) => has('a') && draw % 2 === 0;
     assert.equal((await find(fails)).answer, 'luck');
     assert.deepEqual((await find(fails, 8)).causes, ['a']);

@@ -20,8 +20,8 @@ function pinned(steps) {
   return pinnedPlan(run.plan, events, runTimes(run, events), { name: 'it', form: 'always' });
 }
 
-describe('pinnedPlan', () => {
-  it('has the times that were played, and no step that was not', () => {
+describe('toPinnedPlan', () => {
+  it('uses the actual step times, and drops steps that never ran', () => {
     const live = { ...planned, starts: { type: 'when' }, ends: { type: 'condition' }, guard: {} };
     const { steps, recovery } = pinned([live, { ...live, id: 'never' }]);
     const active = [{ fromNs: 10 * S, toNs: 30 * S }];
@@ -29,7 +29,7 @@ describe('pinnedPlan', () => {
     assert.deepEqual(recovery, { type: 'time', forNs: 70 * S });
   });
 
-  it('keeps the bursts of a fault, with another seed and without the fault before it', async () => {
+  it('keeps the bursts of a fault when the seed changes and the preceding fault is removed', async () => {
     const { plan: flaky } = await readPlan('scenarios/flaky-wan.yml', {});
     const [[bursts], [blackHole]] = flaky.steps.map(({ faults }) => faults);
     const faults = [blackHole, bursts];

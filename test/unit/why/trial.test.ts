@@ -3,7 +3,7 @@ import { evaluateRun } from '../../../src/check/evaluate-run.ts';
 import { isBeyondLuck, sampleOf } from '../../../src/why/trial.ts';
 import { always, calmHost, during, makeRun } from '../check/make-run.ts';
 
-describe('sampleOf', () => {
+describe('toTrialSample', () => {
   function outcome(value, { known = null, host = calmHost, ...spec } = {}) {
     const checks = [always('x.n == 1', {}, during('cut'), known)];
     const { run, events } = makeRun({
@@ -15,19 +15,19 @@ describe('sampleOf', () => {
     return sampleOf(evaluateRun(run, events, host), 'it', '').outcome;
   }
 
-  it('takes a known failure for a failure', () => {
+  it('counts an expected failure as a failure', () => {
     assert.deepEqual(
       [outcome(1), outcome(2), outcome(2, { known: 'yes' })],
       ['holds', 'fails', 'fails'],
     );
   });
 
-  it('learns nothing from an unknown signal, or from a check that held in an unfinished run', () => {
+  it('returns unknown for an unknown signal, or for a pass in an unfinished run', () => {
     assert.equal(outcome(null), 'unknown');
     assert.equal(outcome(1, { reason: 'interrupted' }), 'unknown');
   });
 
-  it('learns nothing from a run that the machine has spoiled', () => {
+  it('returns unknown for a run that a slow host invalidated', () => {
     const host = [...calmHost, { wall: 1500, type: 'stood-still', t: 8e9, ms: 6000 }];
     for (const [value, known] of [[1], [2], [2, 'yes']]) {
       assert.equal(outcome(value, { host, known }), 'unknown');
@@ -35,8 +35,8 @@ describe('sampleOf', () => {
   });
 });
 
-describe('isBeyondLuck', () => {
-  it('takes 3 failures of 3, 4 of 10, and 5 of 100', () => {
+describe('isFailureRateSignificant', () => {
+  it('requires 3 failures in 3 runs, 4 in 10, and 5 in 100', () => {
     const fewest = (tries) => [0, 1, 2, 3, 4, 5].find((failures) => isBeyondLuck(failures, tries));
     assert.deepEqual([3, 4, 10, 13, 14, 100].map(fewest), [3, 4, 4, 4, 4, 5]);
     assert.ok(isBeyondLuck(100, 100));
@@ -44,7 +44,7 @@ describe('isBeyondLuck', () => {
 });
 
 describe('a trial run that failed another check and is incomplete', () => {
-  it('says why its passed check does not count', () => {
+  it('explains why its passed check does not count', () => {
     const result = {
       outcome: 'fail',
       reason: 'Failed: "no crashes"',

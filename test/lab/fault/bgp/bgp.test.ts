@@ -139,7 +139,7 @@ describe('BGP faults with FRR and BIRD', function () {
     ]);
   });
 
-  it('says why it cannot leak or withdraw a prefix', () => {
+  it('explains why it cannot leak or withdraw a prefix', () => {
     const problems = run.events.flatMap((each) =>
       each.type === 'node-fault' ? each.problems : [],
     );

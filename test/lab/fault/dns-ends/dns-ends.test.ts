@@ -12,7 +12,7 @@ describe('the end of a DNS fault', function () {
     assert.equal(run.code, 0, run.output);
   });
 
-  it('leaves routed queries alone, and reaches a daemon that does not listen on the loopback', () => {
+  it('ignores routed queries, and reaches a daemon that does not listen on the loopback', () => {
     assert.equal(run.told('routed'), '10.0.0.81\n');
   });
 

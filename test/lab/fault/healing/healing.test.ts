@@ -101,7 +101,7 @@ describe('healing', function () {
     assert.deepEqual([...kinds].sort(), Object.keys(faultKinds).sort());
   });
 
-  describe('leaves the nodes as they were', () => {
+  describe('node state', () => {
     let run: RunEvents;
     before(() => {
       run = new RunEvents(scenario);
@@ -116,12 +116,12 @@ describe('healing', function () {
       assert.deepEqual(problems, []);
     });
 
-    it('sees a different state while a fault is active', () => {
+    it('differs while a fault is active', () => {
       assert.notEqual(run.told('during-router'), run.told('before-router'));
     });
 
     CASES.forEach(({ name, nodes = ['router'] }, k) => {
-      it(`after ${name}`, () => {
+      it(`is restored after ${name}`, () => {
         for (const node of nodes) {
           assert.equal(run.told(`after-${k}-${node}`), run.told(`before-${node}`), node);
         }

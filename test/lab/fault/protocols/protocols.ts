@@ -49,7 +49,7 @@ export const protocols: MeasuredScenario = {
   measures: [
     {
       kind: 'drop',
-      about: 'tcpdump hears every protocol without a fault',
+      about: 'tcpdump sees every protocol without a fault',
       check: (run) => {
         assert.deepEqual(missing(run, 'no-fault'), []);
       },

@@ -33,7 +33,7 @@ describe('a node that boots after node-stop', function () {
     assert.equal(run.signalAt('ping.ok', 7.9), true);
   });
 
-  it('makes the run inconclusive if a wired interface cannot be restored', () => {
+  it("makes the run inconclusive if a link's interface cannot be restored", () => {
     assert.equal(run.code, 2, run.output);
     assert.doesNotMatch(run.output, /\ufffd/);
     assert.match(JSON.stringify(run.events), /did not boot in its initial state: eth1 was deleted/);

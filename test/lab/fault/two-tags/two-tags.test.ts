@@ -5,7 +5,7 @@ import { RunEvents } from '../run-events.ts';
 describe('frames behind two VLAN tags, in the embedded kernel', function () {
   this.timeout(300_000);
 
-  it('meet the faults of their class, once each', () => {
+  it('are counted exactly once by the fault for their class', () => {
     const run = new RunEvents('two-tags/two-tags.yml');
     assert.equal(run.code, 0, run.output);
     const doses = run.events.filter(

@@ -24,7 +24,7 @@ interface Report {
 }
 
 /** Somebody's lab, deployed with the stock containerlab on a machine with Docker: the embedded kernel plays it. */
-describe('a lab that runs already', function () {
+describe('an existing lab', function () {
   this.timeout(1_200_000);
   const machine = machineForSuite();
 
@@ -100,7 +100,7 @@ describe('a lab that runs already', function () {
     assert.equal(done.code, code, done.output);
   }
 
-  it('is planned with its limits, and without touching it', async () => {
+  it('is planned with its limitations, without being modified', async () => {
     const plan = await machine().chaos('plan', `${HERE}/faults.yml`);
     sayCode(plan, 0);
     assert.match(
@@ -111,7 +111,7 @@ describe('a lab that runs already', function () {
     assert.deepEqual(await look(), untouched);
   });
 
-  it('gets faults, shows what they do, and is as it was', async () => {
+  it('receives faults, verifies their effect, and is restored', async () => {
     const around = await machine().look();
     const done = await machine().chaos('run', `${HERE}/faults.yml`, '--out', '/root/faults');
     const report = await reportOf('/root/faults');
@@ -133,7 +133,7 @@ describe('a lab that runs already', function () {
     assert.deepEqual(await machine().look(), around);
   });
 
-  it('is as it was after Ctrl-C in a fault', async () => {
+  it('is restored after Ctrl-C during a fault', async () => {
     const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/long');
     await run.says(/staticd .* paused \(/);
     await actsInR1();
@@ -143,7 +143,7 @@ describe('a lab that runs already', function () {
     assert.deepEqual(await look(), untouched);
   });
 
-  it('is as it was after its runner was killed in a fault', async () => {
+  it('is restored after the runner is killed during a fault', async () => {
     const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/killed');
     await run.says(/staticd .* paused \(/);
     await actsInR1();
@@ -154,7 +154,7 @@ describe('a lab that runs already', function () {
     assert.deepEqual(await look(), untouched);
   });
 
-  it('gets faults from another user by SSH, and is as it was after a firewall has cut the connection', async () => {
+  it('receives faults from another user over SSH, and is restored after a firewall cuts the connection', async () => {
     await must('sh', '-ec', `mkdir -p /run/sshd /root/bin /home/laptop && cd /home/laptop
       echo laptop:x:4711:4711::/home/laptop:/bin/sh >>/etc/passwd
       ln -s /opt/chaos/dist/cli/main.js /root/bin/chaoslab
@@ -188,7 +188,7 @@ describe('a lab that runs already', function () {
     assert.deepEqual((await reportOf(there)).clean, { outcome: 'clean', left: [] });
   });
 
-  it('refuses what is not there, and what does not belong', async () => {
+  it('rejects an unknown lab, a conflicting driver and paused containers', async () => {
     const scenario = (lab: string): string => `name: other
 lab: { attach: ${lab} }
 probes: { p: { icmp: { from: r1, to: r2, address: 10.0.12.2 } } }

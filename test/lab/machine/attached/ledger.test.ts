@@ -9,7 +9,7 @@ interface Report {
   readonly clean: { readonly outcome: string; readonly left: readonly string[] };
 }
 
-describe('the records of a ledger in a lab that runs already', function () {
+describe('ledger records in an existing lab', function () {
   this.timeout(600_000);
   const machine = machineForSuite(['etcd', 'linux']);
 
@@ -48,12 +48,12 @@ describe('the records of a ledger in a lab that runs already', function () {
     countRun(verdict.outcome === 'pass' ? 'pass' : 'slow');
   }
 
-  it('are gone when the run is over', async () => {
+  it('are removed when the run ends', async () => {
     await run('plain');
     assert.equal(await keys(), 0);
   });
 
-  it('are gone after a kill, by the next chaos cleanup', async () => {
+  it('are removed by the next chaos cleanup after a kill', async () => {
     const killed = machine().beginRun(`${HERE}/ledger.yml`, '--out', '/root/killed', '--set', 'long=60s'); // prettier-ignore
     await killed.says(/step slow starts/);
     assert.ok((await keys()) > 0);
@@ -70,7 +70,7 @@ describe('the records of a ledger in a lab that runs already', function () {
     assert.equal(await keys(), 0);
   });
 
-  it('stay where the scenario says so', async () => {
+  it('are kept when the scenario sets keep', async () => {
     await run('kept', '--set', 'keep=true');
     assert.ok((await keys()) > 0);
   });

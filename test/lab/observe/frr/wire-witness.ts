@@ -116,7 +116,7 @@ export function assertOnWire(edges, frames, { protocol, end, isInRun }): void {
   const text = (isUp, at) => `${protocol} at ${end}: ${isUp ? 'up' : 'down'} at ${at} s`;
   for (const { at, isUp } of edges) {
     const hasCause = (isUp ? mayRise : mayFall).some((cause) => isNear(cause, at));
-    assert.ok(hasCause, `${text(isUp, at)} is invented`);
+    assert.ok(hasCause, `${text(isUp, at)} has no cause in the frames`);
   }
   const certain = [
     ...up.map((at) => ({ at, isUp: true })),
@@ -125,6 +125,6 @@ export function assertOnWire(edges, frames, { protocol, end, isInRun }): void {
   for (const { at, isUp } of certain.filter(isInRun)) {
     const observed = edges.findLast((edge) => edge.at <= at)?.isUp ?? true;
     const isChanging = edges.some((edge) => isNear(edge.at, at));
-    assert.ok(observed === isUp || isChanging, `${text(isUp, at)} is missed`);
+    assert.ok(observed === isUp || isChanging, `${text(isUp, at)} was not observed`);
   }
 }

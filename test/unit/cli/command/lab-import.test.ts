@@ -39,7 +39,7 @@ describe('chaos lab import', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('prints the lab without its template, and says what a lab of ours does not honour', async () => {
+  it('prints the expanded template and lists unsupported keys', async () => {
     const file = join(directory, 'clab.yml');
     assert.equal(await command.run({ file }, io), 0);
     assert.match(said.out, /^ {4}r2:\n {6}kind: linux\n/m);
@@ -48,7 +48,7 @@ describe('chaos lab import', () => {
     assert.match(said.err, /clab\.yml:4:1: mgmt: nodes get their management addresses/);
   });
 
-  it('takes images that nobody has here: it only writes their names', async () => {
+  it('accepts images that are not installed', async () => {
     const file = join(directory, 'own.clab.yml');
     const nodes = 'a: {kind: linux, image: "example/own-tool:1"}';
     writeFileSync(file, `name: own\ntopology:\n  nodes:\n    ${nodes}\n`);
@@ -57,7 +57,7 @@ describe('chaos lab import', () => {
     assert.equal(said.err, '');
   });
 
-  it('writes it beside the original, and over nothing', async () => {
+  it('writes only next to the original and does not overwrite a file', async () => {
     const file = join(directory, 'clab.yml');
     const to = join(directory, 'mine.clab.yml');
     assert.equal(await command.run({ file, to }, io), 0);

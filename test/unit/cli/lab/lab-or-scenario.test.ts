@@ -6,7 +6,7 @@ import { scratch } from '../../../scratch.ts';
 
 const LAB = 'name: x\ntopology:\n  nodes: { a: { kind: linux } }\n';
 
-describe('a lab file', () => {
+describe('isLabFile', () => {
   const directory = scratch();
   const isLab = (text) => {
     const path = join(directory.path(), 'file');
@@ -14,7 +14,7 @@ describe('a lab file', () => {
     return isLabFile(path);
   };
 
-  it('is known by its topology, however it is written', () => {
+  it('recognizes the topology key in any formatting and encoding', () => {
     for (const text of [
       LAB,
       LAB.replaceAll(/^/gm, '  '),
@@ -25,7 +25,7 @@ describe('a lab file', () => {
       assert.equal(isLab(text), true, text.toString());
   });
 
-  it('is not one that speaks of a topology', () => {
+  it('rejects a file that only mentions a topology in a string', () => {
     assert.equal(isLab('name: x\nabout: "topology: a ring"\nlab: x\n'), false);
   });
 });

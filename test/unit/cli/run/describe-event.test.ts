@@ -34,7 +34,7 @@ const cases: readonly (readonly [RunEventBody, string | undefined])[] = [
   [{ type: 'node-up', node: 'a', level: 'net' }, undefined],
 ];
 
-describe('a line of progress', () => {
+describe('describeEvent', () => {
   for (const [event, line] of cases) {
     it(`${event.type}: ${line ?? '(none)'}`, () => {
       assert.equal(describeEvent({ t: 0, ...event }), line);

@@ -39,8 +39,8 @@ function read(outcomes: readonly CellOutcome[], refused: readonly Refused[] = []
   return { root: testsuites as Record<string, string>, cases };
 }
 
-describe('JUnit of several runs', () => {
-  it('names the seed where it is all that tells runs apart, so that none hides another', () => {
+describe('formatBatchJunit', () => {
+  it('includes the seed in the name when runs differ only by seed', () => {
     const { cases } = read([1, 2, 3].map((seed) => outcome(seed, finished(seed))));
     const names = cases.map((one) => one['@name']);
     assert.equal(new Set(names).size, 24);
@@ -49,7 +49,7 @@ describe('JUnit of several runs', () => {
     assert.equal(alone[0]?.['@name'], 'run');
   });
 
-  it('has an error with its reason for whatever was asked for and did not run', () => {
+  it('reports an error with the reason for each requested run that did not run', () => {
     const said = 'bad.yml:3:4: expected a duration\nchaos: a problem in bad.yml';
     const { root, cases } = read(
       [
@@ -75,7 +75,7 @@ describe('JUnit of several runs', () => {
     assert.deepEqual([root['@tests'], root['@errors']], ['3', '3']);
   });
 
-  it('shows what turns text round as the report of the run does', () => {
+  it('replaces bidirectional control characters like the report of a run', () => {
     const { report } = renderReports(flakyWanRun(1));
     const [check] = report.checks;
     assert.ok(check !== undefined);
@@ -89,7 +89,7 @@ describe('JUnit of several runs', () => {
     assert.doesNotMatch(junitOfAll([], [refused], '/ci'), /\u202E/u);
   });
 
-  it('says in each case where its run is, and of one that is kept that it did not run now', () => {
+  it('includes the run directory in each test case, and marks reused runs', () => {
     const why = 'kept from an interrupted loop: ran 2026-11-21T09:30:00.000Z';
     const { cases } = read([outcome(1, finished(1)), outcome(2, { ...finished(2), kept: why })]);
     assert.equal(cases.length, 16);
@@ -101,7 +101,7 @@ describe('JUnit of several runs', () => {
     }
   });
 
-  it('of no run is an empty document', () => {
+  it('returns an empty document for no runs', () => {
     assert.match(junitOfAll([], [], '/ci'), /<testsuites name="chaos" tests="0"/);
   });
 });

@@ -58,7 +58,7 @@ describe('--last-failed', () => {
     assert.match(said[0], /^Rerunning 4 runs that did not pass/u);
   });
 
-  it('has the failures of all commands of that night, each as it ran', async () => {
+  it('selects the failures of all commands in a batch, with their original settings', async () => {
     make('a', 1, { outcome: 'fail', place: { kernel: 'host', clock: 'real', noFaults: true } });
     make('b', 1, { outcome: 'fail', seed: 2, minute: 5 });
     make('c', 1, { outcome: 'pass', seed: 3, minute: 10 });
@@ -74,7 +74,7 @@ describe('--last-failed', () => {
     );
   });
 
-  it('says that there was nothing, or no night at all', async () => {
+  it('reports that there are no runs, or nothing to rerun', async () => {
     await assert.rejects(failedCells(settings(), io), /there are no runs in /);
     make('a', 1, { outcome: 'fail' });
     make('b', 2, { outcome: 'pass' });
@@ -114,7 +114,7 @@ describe('--last-failed', () => {
     assert.deepEqual(refused.map((one) => one.file), ['scenarios/two-nodes.yml']); // prettier-ignore
   });
 
-  it('takes FILEs as a choice, and no other seeds', async () => {
+  it('narrows the selection to the given files, and rejects --seeds', async () => {
     make('a', 1, { outcome: 'fail' });
     const other = await failedCells(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
     assert.deepEqual(other.cells, []);

@@ -16,8 +16,8 @@ function ran(seed: number, outcome = 'fail', more: Partial<CellOutcome> = {}): C
 
 const told = (outcomes: readonly CellOutcome[]) => ({ outcomes, refused: [] });
 
-describe('what several runs come to', () => {
-  it('has those that failed with their answer, what failed, and the path of the report', () => {
+describe('the summary of a batch', () => {
+  it('lists failed runs with their answer, failed checks and report path', () => {
     const all = told([ran(1, 'pass'), ran(2), ran(3, 'pass')]);
     assert.deepEqual(openLines(all, io).split('\n'), [
       'FAIL  x seed 2  It was 2 s',
@@ -29,13 +29,13 @@ describe('what several runs come to', () => {
     assert.equal(restLine(told([ran(1, 'pass'), ran(2, 'pass')])), 'Both runs passed.');
   });
 
-  it('stays on a screen or two when all of them fail', () => {
+  it('prints only two lines per run when many runs fail', () => {
     const all = told(Array.from({ length: 20 }, (_, seed) => ran(seed)));
     assert.equal(openLines(all, io).split('\n').length, 40);
     assert.equal(restLine(all), '');
   });
 
-  it('says once why several did not run, and counts none of them as passed', () => {
+  it('prints a shared reason for not running once, and does not count those runs as passed', () => {
     const none = { finished: undefined, note: 'not started: interrupted' };
     const all = told([ran(1, 'pass'), ran(2, 'pass', none), ran(3, 'pass', none)]);
     assert.equal(openLines(all, io), 'NOT RUN  2 runs  not started: interrupted');
@@ -50,7 +50,7 @@ describe('what several runs come to', () => {
     assert.match(openLines(failed, io), / \(kept from an interrupted batch, started 2026\)\n/);
   });
 
-  it('names a scenario that could not be read, and a run that is kept', () => {
+  it("lists an unreadable scenario and a reused run", () => {
     const refused = [{ scenario: 'bad', file: 'bad.yml', code: 64, said: 'chaos: bad.yml:1:1: what' }];
     assert.equal(openLines({ outcomes: [], refused }, io), 'NOT RUN  bad.yml  bad.yml:1:1: what');
     const note = 'kept from an interrupted loop: ran 2026';

@@ -15,8 +15,8 @@ const until = (endS: number) =>
   messages.filter((one) => one.type === 'event' && one.event.t <= endS * 1e9);
 const usual = { quiet: false, verbose: false };
 
-describe('a run as it goes on', () => {
-  it('without a terminal is a line a step, as it ends, and nothing is drawn', async () => {
+describe('the progress of a run', () => {
+  it('prints one line per finished step and redraws nothing without a terminal', async () => {
     const { io, said } = fakeIo();
     {
       using progress = await startProgress(run, io, usual);
@@ -38,7 +38,7 @@ describe('a run as it goes on', () => {
     assert.doesNotMatch(said(), /\u001b/);
   });
 
-  it('in a terminal has what goes on below them, and nothing of it is left', async () => {
+  it('shows the live state in a terminal and erases it at the end', async () => {
     const { io, seen } = fakeIo({ columns: 80, rows: 24 });
     const progress = await startProgress(run, io, usual);
     for (const message of until(440)) progress.message(message);
@@ -81,14 +81,14 @@ describe('a run as it goes on', () => {
     assert.match(await redrawn(), /^▸ {2}deaf/m);
   });
 
-  it('says nothing when it is to be quiet', async () => {
+  it('prints nothing with --quiet', async () => {
     const { io, said } = fakeIo();
     using progress = await startProgress(run, io, { ...usual, quiet: true });
     for (const message of messages) progress.message(message);
     assert.equal(said(), '');
   });
 
-  it('has the plan and every change with --verbose', async () => {
+  it('prints the plan and every change with --verbose', async () => {
     const { io, said } = fakeIo();
     const steps = run.plan.steps.map((step) => ({ ...step, faults: [] }));
     {
@@ -111,7 +111,7 @@ describe('a run as it goes on', () => {
       assert.doesNotMatch(said(), /\u001b/);
     }); // prettier-ignore
 
-  it('lets no name of a user steer the terminal', async () => {
+  it('does not pass escape sequences in names to the terminal', async () => {
     const { io, said } = fakeIo({ columns: 60, rows: 24 });
     const evil = 'x\u001b[2Jy';
     const steps = run.plan.steps.map((step) => ({ ...step, id: evil }));
@@ -126,8 +126,8 @@ describe('a run as it goes on', () => {
   });
 });
 
-describe('several runs as they go on', () => {
-  it('are a line each when they are over, and one each while they are at work', async () => {
+describe('the progress of a batch', () => {
+  it('shows one line per finished run and one live line per active run', async () => {
     const { io, seen } = fakeIo({ columns: 60, rows: 24 });
     const board = await openRunsBoard(3, io, false);
     board.ended(`pass  flaky-wan seed 1  ${'both were master and '.repeat(9)}`);

@@ -3,7 +3,7 @@ import { RestlessSignals } from '../../../../src/cli/run/restless-signals.ts';
 
 const S = 1e9;
 
-describe('lines about signals', () => {
+describe('SignalThrottle', () => {
   const told = (changes: readonly (readonly [s: number, signal: string])[], untilS: number) => {
     const signals = new RestlessSignals();
     const lines: string[] = [];
@@ -16,12 +16,12 @@ describe('lines about signals', () => {
     return [...lines, ...signals.summedUp(untilS * S)];
   };
 
-  it('are one for each change of one that changes now and then', () => {
+  it('prints every change of a signal that changes rarely', () => {
     const changes = Array.from({ length: 30 }, (_, i) => [i * 4, 'gw.masters'] as const);
     assert.equal(told(changes, 200).length, 30);
   });
 
-  it('are a few and a sum for one that changes with each packet, with its last value', () => {
+  it('summarizes a signal that changes with every packet, and shows its last value', () => {
     const changes = Array.from({ length: 3000 }, (_, i) => [i / 50, 'ping.answered'] as const);
     assert.deepEqual(told([...changes, [70, 'gw.masters']], 70), [
       ...['0', '1', '2', '3'].map((value) => `ping.answered = ${value}`),
@@ -30,7 +30,7 @@ describe('lines about signals', () => {
     ]);
   });
 
-  it('leave nothing out for good', () => {
+  it('prints a suppressed change once the signal is quiet', () => {
     const five = [0, 1, 2, 3, 4].map((s) => [s, 'ping.ok'] as const);
     assert.deepEqual(told(five, 13).length, 4);
     assert.deepEqual(told(five, 14).at(-1), 'ping.ok = 4');

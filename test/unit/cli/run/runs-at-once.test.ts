@@ -8,7 +8,7 @@ const cell = (attached?: object, routers = 2) => {
 const four = Array.from({ length: 4 }, () => cell());
 const machine = { cores: 3, freeMb: 2 ** 15 };
 
-describe('runsAtOnce', () => {
+describe('chooseConcurrency', () => {
   const cases = [
     ['a run per core', four, {}, machine, 3],
     ['no more than there are', four.slice(0, 1), {}, machine, 1],
@@ -23,7 +23,7 @@ describe('runsAtOnce', () => {
     it(what, () => assert.equal(runsAtOnce(cells, settings, on), expected));
 });
 
-describe('startOrder', () => {
+describe('chooseStartOrder', () => {
   const run = (longestNs, nodes) => ({
     inputs: {
       plan: { longestNs, ready: { holdNs: 0 }, topology: { nodes: Array.from({ length: nodes }) } },
@@ -31,9 +31,9 @@ describe('startOrder', () => {
   });
   const cells = [run(10, 2), run(10, 9), run(50, 2), run(10, 2)];
 
-  it('begins with the longest of several at a time, and keeps the order of equal ones', () =>
+  it('starts the longest parallel run first, and keeps the order of equal runs', () =>
     assert.deepEqual(startOrder(cells, 2), [2, 1, 0, 3]));
 
-  it('keeps the order of runs that follow each other', () =>
+  it('keeps the order of sequential runs', () =>
     assert.deepEqual(startOrder(cells, 1), [0, 1, 2, 3]));
 });

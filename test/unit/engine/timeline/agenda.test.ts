@@ -30,7 +30,7 @@ class Moments {
 
 const never = new AbortController().signal;
 
-describe('an agenda', () => {
+describe('Agenda', () => {
   let moments: Moments;
   let agenda: Agenda<string>;
   const lines: string[] = [];
@@ -51,7 +51,7 @@ describe('an agenda', () => {
     ends.clear();
   });
 
-  it('begins each at its moment, however long another takes, and once', async () => {
+  it('starts each task once and on time, without waiting for others', async () => {
     items(['slow', 1], ['next', 2]);
     const played = agenda.run(act, never);
     await moments.pass(2);
@@ -65,7 +65,7 @@ describe('an agenda', () => {
     assert.deepEqual(lines.slice(3).sort(), ['last over', 'next over', 'slow over']);
   });
 
-  it('is done when nothing is to come and nothing goes on, and says when to look', async () => {
+  it('is done when all tasks have finished, and notifies the listener', async () => {
     let looks = 0;
     agenda = new Agenda(moments.until, () => {
       looks += agenda.isDone ? 1 : 0;
@@ -82,7 +82,7 @@ describe('an agenda', () => {
     await played;
   });
 
-  it('takes what is planned instead', async () => {
+  it('replaces the schedule', async () => {
     items(['late', 9]);
     const played = agenda.run(act, never);
     await moments.pass(1);
@@ -94,7 +94,7 @@ describe('an agenda', () => {
     assert.deepEqual(lines, ['early 1', 'early over']);
   });
 
-  it('ends with the first that fails, and when it is aborted, though others go on', async () => {
+  it('rejects on the first failure or on abort, while other tasks are still running', async () => {
     items(['slow', 1], ['bad', 2]);
     const failing = agenda.run(
       (what, atNs) => (what === 'bad' ? Promise.reject(new Error('no')) : act(what, atNs)),

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { ConditionWatch } from '../../../../src/engine/timeline/condition-watch.ts';
 
-describe('a condition that must hold for a time', () => {
-  it('fires when it has held for so long, counted from when it is asked for', () => {
+describe('ConditionWatch', () => {
+  it('fires after the hold time, counted from the given start', () => {
     const watch = new ConditionWatch(10);
     watch.settle(true, 5);
     assert.equal(watch.firesNs(0), 15);
     assert.equal(watch.firesNs(100), 110);
   });
 
-  it('begins anew when it breaks before', () => {
+  it('restarts the hold if the condition becomes false', () => {
     const watch = new ConditionWatch(10);
     watch.settle(true, 5);
     watch.firesNs(0);
@@ -19,7 +19,7 @@ describe('a condition that must hold for a time', () => {
     assert.equal(watch.firesNs(0), 30);
   });
 
-  it('has fired for good once it has held, whatever comes after', () => {
+  it('stays fired after the condition becomes false', () => {
     const watch = new ConditionWatch(10);
     watch.settle(true, 5);
     watch.firesNs(0);
@@ -30,7 +30,7 @@ describe('a condition that must hold for a time', () => {
     assert.equal(watch.heldSinceNs(15), 5);
   });
 
-  it('lets what held before go on for a look before it counts', () => {
+  it('requires the leftover time for a condition that was already true', () => {
     const watch = new ConditionWatch(2, 10);
     watch.settle(true, 5);
     assert.equal(watch.firesNs(100), 110);
@@ -42,14 +42,14 @@ describe('a condition that must hold for a time', () => {
     assert.equal(watch.heldSinceNs(108), 106);
   });
 
-  it('does not fire for a time in which nobody counted', () => {
+  it('ignores a hold before counting began', () => {
     const watch = new ConditionWatch(0);
     watch.settle(true, 5);
     watch.settle(false, 6);
     assert.equal(watch.firesNs(50), undefined);
   });
 
-  it('does not fire for a moment from which it was to count, and which never came', () => {
+  it('discards a firing when the start time changes', () => {
     const watch = new ConditionWatch(1);
     watch.firesNs(5);
     watch.settle(true, 6);
@@ -59,7 +59,7 @@ describe('a condition that must hold for a time', () => {
     assert.equal(watch.firesNs(25), 31);
   });
 
-  it('tells what is news', () => {
+  it('returns whether the value changed', () => {
     const watch = new ConditionWatch(0);
     assert.deepEqual(
       [false, true, true, false].map((value, i) => watch.settle(value, i)),

@@ -8,8 +8,8 @@ const at = { link: 'dci', direction: 'a>b', fault: 'f' } as const;
 const cut: WireWant = { ...at, kind: 'cut' };
 const late: WireWant = { ...at, kind: 'impair', match: {}, impairment: { delayNs: 1e6 } };
 
-describe('what is made before the first edge', () => {
-  it('everything that is wanted at any edge, whatever its kind, each once', () => {
+describe('warmUpDesiredStates', () => {
+  it('prepares each distinct desired state once', () => {
     const made: (readonly WireWant[])[] = [];
     const room: Pick<Room, 'warmUp'> = { warmUp: (wants) => made.push(wants) };
     const edges = [[cut], [cut, late], [], [cut], [late]].map((wants, k): TimelineEdge => ({

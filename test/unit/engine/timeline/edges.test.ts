@@ -54,8 +54,8 @@ function summary(steps: PlacedStep[], seed = 1): string[] {
   );
 }
 
-describe('the edges of a timeline', () => {
-  it('give all that is wanted at each moment, and what it means for the steps', () => {
+describe('computeBoundaries', () => {
+  it('returns the complete desired state and the step changes at each time', () => {
     const steps = [
       step('one', 10, 30, [hole]),
       step('two', 20, 40, [fault('drop', { protocol: 'vrrp' })]),
@@ -68,7 +68,7 @@ describe('the edges of a timeline', () => {
     ]);
   });
 
-  it('are one where a step ends and another starts', () => {
+  it('merges the end of one step and the start of the next', () => {
     assert.deepEqual(summary([step('one', 0, 10, [hole]), step('two', 10, 20, [hole])]), [
       '0s one=cut one.start one.on',
       '10s two=cut one.off one.end two.start two.on',
@@ -76,7 +76,7 @@ describe('the edges of a timeline', () => {
     ]);
   });
 
-  it('switch a flapping step on and off within its window', () => {
+  it('switches a flapping step on and off within its window', () => {
     const flapping = step(
       'flap',
       0,
@@ -96,14 +96,14 @@ describe('the edges of a timeline', () => {
     ]);
   });
 
-  it('tell faults of one step apart', () => {
+  it('names the faults of a step separately', () => {
     assert.deepEqual(summary([step('both', 0, 1, [hole, fault('carrier-loss', {}, [ba])])]), [
       '0s both#0=cut+both#1=carrier both.start both.on',
       '1s - both.off both.end',
     ]);
   });
 
-  it('inject and heal what acts in a node', () => {
+  it('injects and heals a node fault', () => {
     const down = fault('admin-down', {}, [], ['r1:eth1']);
     assert.deepEqual(summary([step('down', 1, 2, [down])]), [
       '1s - down.start down.on down:inject',
@@ -111,7 +111,7 @@ describe('the edges of a timeline', () => {
     ]);
   });
 
-  it('let a burst come and go between the step’s own edges, each direction for itself', () => {
+  it('adds independent burst boundaries for each direction', () => {
     const edges = edgesOf([step('bursts', 0, 60, [bursts])], 1);
     const inner = edges.slice(1, -1);
     assert.ok(inner.length > 100);
@@ -126,7 +126,7 @@ describe('the edges of a timeline', () => {
     assert.notDeepEqual(lost('a>b'), lost('b>a'));
   });
 
-  it('are the same for the same seed, others for another', () => {
+  it('is deterministic for a seed, and differs between seeds', () => {
     const steps = [step('bursts', 0, 60, [bursts])];
     assert.deepEqual(edgesOf(steps, 7), edgesOf(steps, 7));
     assert.notDeepEqual(
@@ -135,7 +135,7 @@ describe('the edges of a timeline', () => {
     );
   });
 
-  it('of a step do not move when another step is added', () => {
+  it("does not move a step's boundaries when another step is added", () => {
     const alone = edgesOf([step('bursts', 0, 60, [bursts])], 7).map(({ atNs }) => atNs);
     const both = edgesOf([step('other', 5, 6, [hole]), step('bursts', 0, 60, [bursts])], 7);
     const inBoth = new Set(both.map(({ atNs }) => atNs));
@@ -143,8 +143,8 @@ describe('the edges of a timeline', () => {
   });
 });
 
-describe('names of faults', () => {
-  it('are the step’s, with an index where there are several', () => {
+describe('fault names', () => {
+  it('uses the step ID, with an index if the step has several faults', () => {
     assert.equal(faultName({ id: 'cut[2]', faults: [hole] }, 0), 'cut[2]');
     assert.equal(faultName({ id: 'cut[2]', faults: [hole, hole] }, 1), 'cut[2]#1');
     assert.deepEqual(parseFaultName('cut[2]#1'), { step: 'cut[2]', index: 1 });

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { Heeding } from '../../../../src/engine/timeline/heeding.ts';
 import { bpdu, lab, S } from '../../observe/two-site-lab.ts';
 
-describe('heeding', () => {
+describe('ReactionMonitor', () => {
   const inForce = { fromNs: 10 * S, toNs: 16 * S };
   const at = { link: 'fw-b~sw-b', direction: 'a>b' };
   const to = (...directions) => ({ directions, endpoints: [] });
 
-  it('is known of whatever a signal may name as the target', async () => {
+  it('monitors every possible choice of a live target', async () => {
     const live = { key: 'end', signal: 'gw.master', choices: { 'fw-b': to(at) } };
     const fault = { kind: 'topology-change', params: {}, target: to(), live };
     const heeding = new Heeding();
@@ -16,7 +16,7 @@ describe('heeding', () => {
     assert.deepEqual(heeding.of('step', at, inForce), { seen: 1, hit: 1 });
   });
 
-  it('is not asked of faults that speak to nobody', async () => {
+  it('returns null for a fault that sends no frames', async () => {
     const fault = { kind: 'black-hole', params: {}, target: to(at) };
     const heeding = new Heeding();
     await heeding.prepare({ steps: [{ id: 'step', faults: [fault] }], topology: lab });

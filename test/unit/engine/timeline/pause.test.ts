@@ -6,8 +6,8 @@ const edge = (atNs: number): TimelineEdge => ({ atNs, wants: [], changes: [], no
 const times = (...edges: readonly (readonly TimelineEdge[])[]): readonly number[] =>
   edges.flat().map(({ atNs }) => atNs);
 
-describe('engine/pause', () => {
-  it('what comes after it does not come while it lasts, and later by its length then', () => {
+describe('timeline pause', () => {
+  it('blocks later items during the pause, and then delays them by its length', () => {
     const open = { fromNs: 10, byNs: null };
     assert.deepEqual(times(shifted(edge(9), open), shifted(edge(10), open)), [9]);
     const over = { fromNs: 10, byNs: 5 };
@@ -15,7 +15,7 @@ describe('engine/pause', () => {
     assert.deepEqual(times(shifted(edge(10), null)), [10]);
   });
 
-  it('what has come is known by its moment in the plan', () => {
+  it('converts actual times back to planned times', () => {
     const over = { fromNs: 10, byNs: 5 };
     for (const atNs of [0, 9, 10, 11, 20]) {
       assert.equal(plannedNs(shiftedNs(atNs, over), over), atNs);

@@ -46,12 +46,12 @@ function summary(steps: PlannedStep[], facts: Partial<StepFacts> = {}): string[]
   });
 }
 
-describe('where steps stand', () => {
-  it('is what the plan says, where it knows', () => {
+describe('placeSteps', () => {
+  it('uses the planned times of fixed steps', () => {
     assert.deepEqual(summary([step('a', 1, 2), step('b', 5, 9)]), ['a 1..2', 'b 5..9']);
   });
 
-  it('waits for a trigger, and for what follows it', () => {
+  it('makes a step and its followers wait for a trigger', () => {
     const steps = [
       step('a', 0, 2, { starts: when() }),
       step('b', 0, 1, { starts: edge('a', 'end', 3) }),
@@ -60,7 +60,7 @@ describe('where steps stand', () => {
     assert.deepEqual(summary(steps, { fires: () => 7 * S }), ['a 7..9', 'b 12..13']);
   });
 
-  it('gives up a trigger in its time, and what follows it with the reason', () => {
+  it('skips a step and its followers, with reasons, when the trigger times out', () => {
     const steps = [
       step('a', 0, 2, { starts: when(edge('ready', 'start', 10), 20) }),
       step('b', 0, 1, { starts: edge('a', 'end', 3) }),
@@ -74,7 +74,7 @@ describe('where steps stand', () => {
     ]);
   });
 
-  it('asks a trigger from where it is armed', () => {
+  it('evaluates a trigger from the time at which it is armed', () => {
     const asked: number[] = [];
     const steps = [
       step('a', 0, 2, { starts: when() }),
@@ -89,7 +89,7 @@ describe('where steps stand', () => {
     assert.deepEqual(asked, [0, 9]);
   });
 
-  it('of repetitions counts from the first', () => {
+  it('places repetitions relative to the first one', () => {
     const steps = [
       step('a[1]', 0, 2, { starts: when() }),
       step('a[2]', 5, 7, { starts: edge('a[1]', 'start') }),
@@ -97,7 +97,7 @@ describe('where steps stand', () => {
     assert.deepEqual(summary(steps, { fires: () => 10 * S }), ['a[1] 10..12', 'a[2] 15..17']);
   });
 
-  it('moves the times of a flap along, and cuts them off at an end that comes sooner', () => {
+  it("shifts the periods of a flap, and truncates them at an early end", () => {
     const active = [0, 4, 8].map((s) => ({ fromNs: s * S, toNs: (s + 2) * S }));
     const ends = { type: 'condition', conditions: [], holdNs: 0 } as const;
     const steps = [step('a', 0, 10, { starts: when(), ends, active })];
@@ -107,7 +107,7 @@ describe('where steps stand', () => {
     assert.deepEqual(summary(steps, { fires, ends: () => 53 * S }), ['a 50..53 (50..52)']);
   }); // prettier-ignore
 
-  it('lets a step end with another one, or when that will not be', () => {
+  it('ends a step with another step, or when that step is skipped', () => {
     const steps = [
       step('bg', 5, 90, { ends: edge('a', 'end', 1) }),
       step('a', 0, 2, { starts: when(undefined, 40) }),
@@ -119,7 +119,7 @@ describe('where steps stand', () => {
     assert.equal(summary(steps, { nowNs: 60 * S, skipped })[0], 'bg 5..41');
   });
 
-  it('keeps what has happened', () => {
+  it('keeps the times of steps that have started or ended', () => {
     const steps = [
       step('a', 0, 2, { starts: when() }),
       step('b', 0, 1, { starts: edge('a', 'end') }),
@@ -129,7 +129,7 @@ describe('where steps stand', () => {
     assert.deepEqual(summary(steps, { fires: () => 50 * S, started, ended }), ['a 3..4', 'b 4..5']);
   });
 
-  it('is over for all from a stop on', () => {
+  it("ends or skips all steps from a guard stop on", () => {
     const stop = { atNs: 6 * S, guard: 'g', isSure: true };
     const steps = [step('a', 1, 2), step('b', 5, 9), step('c', 7, 8), step('d', 0, 1, { starts: when() })];
     const started = new Map([['a', S], ['b', 5 * S]]);

@@ -51,8 +51,8 @@ function begin(live: StepTracker, id: string, nowS: number): boolean {
   return live.begun(placed.step);
 }
 
-describe('steps that signals move', () => {
-  it('end when their guard has seen enough, and not when it breaks before', () => {
+describe('StepTracker', () => {
+  it('ends a step when its guard has held long enough, but not if the hold is interrupted', () => {
     const signals = board();
     const live = new StepTracker([guarded('heal'), step('b', 8, 9)], signals);
     begin(live, 'a', 1);
@@ -66,7 +66,7 @@ describe('steps that signals move', () => {
     assert.equal(live.trippedAt('a', 7 * S), undefined);
   });
 
-  it('wait when a guard may stop the timeline, and are not injected once it has', () => {
+  it('holds back steps while a guard may stop the timeline, and releases them if it does not', () => {
     const signals = board();
     const live = new StepTracker([guarded('stop'), step('b', 4, 7), step('c', 6, 7)], signals);
     begin(live, 'a', 1);
@@ -81,7 +81,7 @@ describe('steps that signals move', () => {
     assert.deepEqual(where(live, 7.1), ['a 1..7', 'b 4..7', 'c 6..7']);
   });
 
-  it('wait for the news of their guard, and are not looked at again and again until it comes', () => {
+  it('waits without polling until a due guard is reported', () => {
     const signals = board();
     const live = new StepTracker([guarded('stop'), step('b', 6, 7)], signals);
     begin(live, 'a', 1);
@@ -91,7 +91,7 @@ describe('steps that signals move', () => {
     assert.deepEqual(placed, { type: 'waiting', untilNs: Infinity });
   });
 
-  it('are ended by a guard that holds when they start', () => {
+  it('ends a step immediately if its guard is true at the start', () => {
     const signals = board();
     const a = guarded('stop');
     const guard = { ...(a.guard ?? assert.fail()), holdNs: 0 };
@@ -104,7 +104,7 @@ describe('steps that signals move', () => {
     assert.deepEqual(where(live, 2), ['a 1..1.000001', 'b skipped']);
   });
 
-  it('are what a stop leaves of them', () => {
+  it('truncates running steps and skips later ones after a stop', () => {
     const signals = board();
     const live = new StepTracker([guarded('stop'), step('b', 4, 20), step('c', 8, 9)], signals);
     begin(live, 'a', 1);
@@ -115,7 +115,7 @@ describe('steps that signals move', () => {
     assert.deepEqual(where(live, 7), ['a 1..7', 'b 4..7', 'c skipped']);
   });
 
-  it('act on what a signal names until they have begun, and on that to their end', () => {
+  it("follows a live target until the step starts, and then keeps it", () => {
     const signals = board();
     const target = (link: string) => ({ directions: [{ link, direction: 'a>b' as const }], endpoints: [] });
     const live = { key: 'end', signal: 'x.name', choices: { r1: target('l1'), r2: target('l2') } };
@@ -137,7 +137,7 @@ describe('steps that signals move', () => {
     assert.equal(links(6), 'l2');
   }); // prettier-ignore
 
-  it('are not injected when the signal names nothing', () => {
+  it('skips a step if the signal names no target', () => {
     const signals = board();
     const live = { key: 'end', signal: 'x.name', choices: {} };
     const fault = {

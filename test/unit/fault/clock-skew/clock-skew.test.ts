@@ -5,7 +5,7 @@ describe('clock-skew', () => {
   const refusal = (service: string, clock: 'warp' | 'real'): string | undefined =>
     clockSkew.refuseWhere?.({ service, ahead: 1e9 }, { clock, driver: 'netns' });
 
-  it('is refused where the daemon would not notice, or would spin', () => {
+  it('rejects a daemon that would bypass libfaketime or busy-wait', () => {
     assert.match(
       clockSkew.refuse?.({ service: 'etcd', ahead: 1e9 })?.message ?? '',
       /Go programs get the time directly from the kernel/,

@@ -38,8 +38,8 @@ async function push(
   }
 }
 
-describe('lines for FRR', () => {
-  it('are not given where vtysh does not know one', async () => {
+describe('config fault with FRR commands', () => {
+  it('applies nothing if vtysh does not recognize a command', async () => {
     const stderr = 'line 3: % Unknown command[17]: bandwidht 8\n';
     const lines = ['interface eth1', 'bandwidth 7', 'bandwidht 8'];
     assert.deepEqual(await push(lines, { check: { code: 2, stderr } }), {
@@ -48,13 +48,13 @@ describe('lines for FRR', () => {
     });
   });
 
-  it('may be such as no file has', async () => {
+  it('accepts commands that are valid only interactively', async () => {
     const stderr = 'line 1: % Unknown command[4]: do clear bgp *\n';
     const { given } = await push(['do clear bgp *'], { check: { code: 2, stderr } });
     assert.equal(given, 1);
   });
 
-  it('are named where a daemon refuses one', async () => {
+  it('names the command that a daemon rejects', async () => {
     const stdout = [
       'r1# configure terminal',
       'r1(config)# router bgp 65001',
@@ -70,7 +70,7 @@ describe('lines for FRR', () => {
     );
   });
 
-  it('are named where the daemon does not run', async () => {
+  it('names the command whose daemon is not running', async () => {
     const stdout = 'r1# configure terminal\nr1(config)# router ospf\n';
     const answer = { code: 1, stdout, stderr: 'ospfd is not running\n' };
     const { refused } = await push(['router ospf'], { give: answer });

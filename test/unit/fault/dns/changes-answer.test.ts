@@ -9,7 +9,7 @@ import {
   readQuestion,
 } from '../../../../src/observe/decode/dns-message.ts';
 
-describe('fault/dns/changes-answer', () => {
+describe('changesAnswer', () => {
   const query = addressQuery(1, 'www.lab', 'A');
   const question = readQuestion(query) ?? assert.fail();
   const found = addressAnswer(query, question, '10.0.0.80', 30) ?? assert.fail();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { daemonAddress } from '../../../../src/fault/dns/daemon-address.ts';
 
-describe('fault/dns/daemon-address', () => {
+describe('findDnsDaemonAddress', () => {
   const table = (...sockets: readonly string[]): string =>
     sockets.map((local, k) => `  ${k}: ${local} 00000000:0000 07\n`).join('');
 

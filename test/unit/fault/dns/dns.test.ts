@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { dns } from '../../../../src/fault/dns/dns.ts';
 
-describe('fault/dns/dns', () => {
+describe('dns fault', () => {
   const refusal = (written: object): string | undefined =>
     dns.refuse?.(dns.schema.parse(written))?.message;
 
-  it('refuses what its answer would not heed', () => {
+  it('rejects parameters that do not apply to the answer type', () => {
     assert.equal(
       refusal({ answer: 'slow', delay: '1s', ttl: '5s' }),
       "'ttl' applies only to 'answer: ttl' and 'answer: wrong'",

@@ -16,12 +16,12 @@ describe('drop', () => {
     assert.equal(drop.describe(some), 'drop 30% of vrrp');
   });
 
-  it('refuses what has a name of its own', () => {
+  it('rejects an empty filter and suggests black-hole or impair', () => {
     assert.match(problem({}), /use black-hole/);
     assert.match(problem({ ratio: '30%' }), /use impair: \{loss: 30%\}/);
   });
 
-  it('refuses a class that no frame is in', () => {
+  it('rejects a class that no frame can match', () => {
     assert.match(
       problem({ protocol: 'bpdu', 'larger-than': '100B' }),
       /applies only to IP packets/,
@@ -29,7 +29,7 @@ describe('drop', () => {
     assert.match(problem({ flow: {} }), /'flow' is empty/);
   });
 
-  it('refuses flows that a protocol does not have', () => {
+  it('rejects a flow that contradicts the protocol', () => {
     const port = { 'destination-port': 7 };
     const cases: readonly (readonly [string, object, RegExp])[] = [
       ['bpdu', port, /no IP addresses or ports/],
@@ -50,7 +50,7 @@ describe('drop', () => {
     }
   });
 
-  it('takes new connections alone, of TCP', () => {
+  it('accepts connections: new only for TCP', () => {
     const opening = drop.schema.parse({ connections: 'new' });
     assert.deepEqual(opening, { match: { opens: true }, ratio: 1 });
     assert.equal(drop.describe(opening), 'drop new TCP connections');
@@ -64,7 +64,7 @@ describe('drop', () => {
     assert.notEqual(problem({ connections: 'old' }), '');
   });
 
-  it('says whose frames they are', () => {
+  it('describes the flow', () => {
     const flow = { source: '10.0.0.1', protocol: 'udp', 'destination-port': 53 };
     assert.equal(drop.describe(drop.schema.parse({ flow })), 'drop udp 10.0.0.1 -> any port 53');
   });

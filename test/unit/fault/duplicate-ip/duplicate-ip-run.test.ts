@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { S } from '../../observe/two-site-lab.ts';
 import { heard, neighborsOf } from '../heard.ts';
 
-describe('whether a second host with an address is believed', () => {
+describe('duplicate-ip verification', () => {
   const params = { address: 'FD00::12', mac: '02:ca:06:00:00:01', everyNs: 1e9 };
   const entry = (mac) => ({ index: 2, address: 'fd00::12', mac, vlan: 0, present: true });
 
-  it('is seen in an ARP cache', async () => {
+  it('detects the rogue MAC address in a neighbor cache', async () => {
     const { heeding, heeded } = await heard('duplicate-ip', params);
     assert.equal(heeded(), null);
     const news = { r1: [entry('aa:c1:ab:00:00:01')] };

@@ -13,12 +13,12 @@ function parse(own: unknown): ImpairParams {
 /** path: message of each problem */
 function problems(own: unknown): string[] {
   const result = impair.schema.safeParse(own);
-  assert.ok(!result.success, 'it was accepted');
+  assert.ok(!result.success, 'the input was accepted');
   return result.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
 }
 
 describe('impair', () => {
-  it('takes everything that netem can do', () => {
+  it('accepts every netem setting', () => {
     const own = {
       delay: '20ms', jitter: '5ms', distribution: 'pareto', loss: '1%', duplicate: '2%', corrupt: '3%',
       reorder: '4%', gap: 5, rate: '10mbit', limit: 100, slot: { min: '1ms', max: '2ms' },
@@ -38,7 +38,7 @@ describe('impair', () => {
     });
   });
 
-  it('says in a line what it does', () => {
+  it('describes its parameters in one line', () => {
     const loss = { burst: { mean: '30%', length: '200ms' } };
     assert.equal(
       impair.describe(parse({ delay: '20ms', jitter: '5ms', loss })),
@@ -51,7 +51,7 @@ describe('impair', () => {
   });
 
   const bad: readonly [string, unknown, RegExp][] = [
-    ['nothing', {}, /^: 'impair' has no effect/],
+    ['empty parameters', {}, /^: 'impair' has no effect/],
     ['only a class', { match: 'vrrp' }, /^: 'impair' has no effect/],
     ['a number without a unit', { delay: '20' }, /^delay: .*no unit/],
     [
@@ -59,10 +59,10 @@ describe('impair', () => {
       { delay: '1ms', jitter: '2ms' },
       /^jitter: 'jitter' needs a 'delay' of at least \d+ms, because a packet cannot arrive before it is sent/,
     ],
-    ['a distribution of no jitter', { delay: '1ms', distribution: 'normal' }, /^distribution: /],
+    ['a distribution without jitter', { delay: '1ms', distribution: 'normal' }, /^distribution: /],
     ['reorder without a delay', { reorder: '1%' }, /^reorder: 'reorder' needs 'delay'/],
     ['a gap without reorder', { delay: '1ms', gap: 3 }, /^gap: /],
-    ['the queue of a class', { limit: 5, match: 'vrrp' }, /^limit: /],
+    ['a queue limit for a class', { limit: 5, match: 'vrrp' }, /^limit: /],
     [
       'delay correlation',
       { delay: '1ms', correlation: '25%' },
@@ -74,7 +74,7 @@ describe('impair', () => {
       /^loss-correlation: loss correlation is not supported/,
     ],
     [
-      'loss correlation, the other way',
+      'nested loss correlation',
       { loss: { correlation: '25%' } },
       /^loss.correlation: loss correlation is not supported/,
     ],
@@ -83,9 +83,13 @@ describe('impair', () => {
       { loss: { burst: { mean: '1%', length: '1s' }, gemodel: { p: '1%', r: '1%' } } },
       /^loss: 'loss' needs exactly one/,
     ],
-    ['half a burst', { loss: { burst: { mean: '30%' } } }, /^loss.burst.length: missing/],
     [
-      'a chain that stands still',
+      'a burst without a length',
+      { loss: { burst: { mean: '30%' } } },
+      /^loss.burst.length: missing/,
+    ],
+    [
+      'a model that never changes state',
       { loss: { gemodel: { p: '0%', r: '0%' } } },
       /^loss.gemodel: .*never changes state/,
     ],
@@ -96,18 +100,18 @@ describe('impair', () => {
       /^match.flow: .*no ports/,
     ],
     [
-      'an address that is none',
+      'an invalid address',
       { delay: '1ms', match: { flow: { source: 'me' } } },
       /^match.flow.source: expected an IP/,
     ],
     [
-      'two versions of IP',
+      'mixed IP versions',
       { delay: '1ms', match: { flow: { source: '10.0.0.1', destination: 'fd00::1' } } },
       /^match.flow: .*use the same address family/,
     ],
   ];
   for (const [name, own, expected] of bad) {
-    it(`refuses ${name}`, () => {
+    it(`rejects ${name}`, () => {
       const found = problems(own);
       assert.ok(
         found.some((problem) => expected.test(problem)),
@@ -116,7 +120,7 @@ describe('impair', () => {
     });
   }
 
-  it('needs netem for what nftables and the link cannot do', () => {
+  it('needs netem only for impairments that nftables and the link cannot provide', () => {
     const needs = (own: unknown): boolean => impair.wants(parse(own), at, 'f').some(needsNetem);
     const burst = { mean: '30%', length: '200ms' };
     for (const own of [
@@ -139,7 +143,7 @@ describe('impair', () => {
     }
   });
 
-  it('asks for the loss that its model has in the long run', () => {
+  it('expects the long-term loss of its model', () => {
     const dose = (loss: unknown): number => {
       const [asked] = impair.asks(parse({ loss }));
       return asked !== undefined && 'ratio' in asked ? (asked.ratio ?? NaN) : NaN;
@@ -158,7 +162,7 @@ describe('impair', () => {
     near(dose({ state: { p13: '0%', p31: '0%', p32: '0%', p23: '0%', p14: '25%' } }), 0.2);
   });
 
-  it('lets a burst drop everything, and in between only counts', () => {
+  it('keeps a counting rule that drops nothing between bursts', () => {
     const params = parse({ loss: { burst: { mean: '30%', length: '200ms' } } });
     assert.deepEqual(impair.wants(params, at, 'f'), [
       { ...at, kind: 'drop', fault: 'f', match: {}, ratio: 0 },

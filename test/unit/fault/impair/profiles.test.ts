@@ -9,21 +9,21 @@ function params(written: Readonly<Record<string, unknown>>): ImpairParams {
   return impair.schema.parse(unfolded.written);
 }
 
-describe('profiles', () => {
+describe('impair profiles', () => {
   for (const [name, { about, source }] of Object.entries(profiles)) {
-    it(`${name} can be had, and says where it is from`, () => {
+    it(`${name} is valid and cites its source`, () => {
       assert.match(impair.describe(params({ profile: name })), new RegExp(`^${name}: `));
       assert.ok(about.length > 10 && source.length > 20);
     });
   }
 
-  it('are replaced by what stands beside them', () => {
+  it('lets explicit parameters override a profile', () => {
     const { impairment, loss } = params({ profile: 'lte-moving', delay: '80ms', loss: '3%' });
     assert.deepEqual([impairment.delayNs, impairment.jitterNs], [80e6, 15e6]);
     assert.deepEqual(loss, { type: 'random', ratio: 0.03 });
   });
 
-  it('come to what they say', () => {
+  it('uses values that match the descriptions', () => {
     const { loss } = params({ profile: 'sfp-dying' });
     const bits = 8 * 1518;
     const expected = 1 - (1 - 1e-7) ** bits;
@@ -33,7 +33,7 @@ describe('profiles', () => {
     assert.ok(Math.abs(fullNs - 606e6) < 1e6);
   });
 
-  it('are refused by a near name', () => {
+  it('rejects an unknown profile and suggests a similar name', () => {
     const refused = impair.unfold?.({ profile: 'satelite-geo' });
     assert.ok(refused && 'message' in refused);
     assert.equal(refused.near, 'satellite-geo');

@@ -7,8 +7,8 @@ function problems(text: string): readonly string[] {
   return found.map(({ line, column, message }) => `${String(line)}:${String(column)} ${message}`);
 }
 
-describe('a trace as CSV', () => {
-  it('has names with their units, and plain numbers below', () => {
+describe('readTraceCsv', () => {
+  it('parses a header with units and rows of plain numbers', () => {
     const text = [
       '# somebody',
       'time in s, delay in ms,jitter in us,loss in %,rate in mbit',
@@ -26,7 +26,7 @@ describe('a trace as CSV', () => {
     assert.deepEqual(readTraceCsv(`\uFEFF${text.join('\n')}`).rows, rows);
   });
 
-  it('may have any of the columns, in any order', () => {
+  it('accepts any subset of the columns, in any order', () => {
     assert.deepEqual(readTraceCsv('loss in %,time in ms\n1,0\n2,100\n').rows, [
       { lossRatio: 0.01, atNs: 0 },
       { lossRatio: 0.02, atNs: 100e6 },
@@ -89,14 +89,14 @@ describe('a trace as CSV', () => {
     ],
   ];
   for (const [what, text] of forms) {
-    it(`is the same with ${what}`, () => {
+    it(`parses the same rows with ${what}`, () => {
       const { rows, problems: found } = readTraceCsv(text);
       assert.deepEqual(found, []);
       assert.equal(JSON.stringify(rows), JSON.stringify(figures));
     });
   }
 
-  it('may have columns that say something else, and names them', () => {
+  it('ignores unknown columns and lists them', () => {
     const { rows, unused } = readTraceCsv(
       'time in s,loss in %,Remarks,RSRP in dBm\n0,1,"a, b",-90\n',
     );
@@ -110,45 +110,57 @@ describe('a trace as CSV', () => {
     ['no row', 'time in s,delay in ms\n', /^1:1 the trace has no data rows/],
     ['no time', 'delay in ms\n20\n', /^1:1 the trace has no 'time' column/],
     ['nothing but the time', 'time in s\n0\n', /^1:1 the trace has only a 'time' column/],
-    ['a misspelt name', 'time in s,dealy in ms\n0,1\n', /^1:11 unknown trace column 'dealy in ms'/],
+    [
+      'a misspelled name',
+      'time in s,dealy in ms\n0,1\n',
+      /^1:11 unknown trace column 'dealy in ms'/,
+    ],
     ['a name without unit', 'time in s,delay\n0,1\n', /^1:11 'delay' has no unit/],
     [
-      'the unit of another',
+      'a unit of the wrong dimension',
       'time in s,delay in mbit\n0,1\n',
       /^1:11 'mbit' is not a valid unit for 'delay'/,
     ],
-    ['no unit at all', 'time in s,delay in parsec\n0,1\n', /^1:11 unknown unit 'parsec'/],
-    ['a name twice', 'time in s,loss in %,loss in %\n0,1,1\n', /^1:21 duplicate column 'loss'/],
+    ['an unknown unit', 'time in s,delay in parsec\n0,1\n', /^1:11 unknown unit 'parsec'/],
+    [
+      'a duplicate column',
+      'time in s,loss in %,loss in %\n0,1,1\n',
+      /^1:21 duplicate column 'loss'/,
+    ],
     ['too few cells', 'time in s,loss in %\n0\n', /^2:1 the row has one cell/],
     ['too many cells', 'time in s,loss in %\n0,1,2\n', /^2:5 the row has 3 cells/],
     ['an empty cell', 'time in s,loss in %\n0,\n', /^2:3 'loss' is empty/],
     [
-      'the unit of another in a cell',
+      'a cell with a unit of the wrong dimension',
       'time in s,loss in %\n0,1ms\n',
       /^2:3 'ms' is not a valid unit for 'loss'/,
     ],
-    ['a decimal comma that separates', 'time in s,loss in %\n0,1,5\n', /^2:5 the row has 3 cells/],
-    ['what may be a thousand', 'time in s,rate in kbit\n0,"1,234"\n', /^2:4 '1,234' is ambiguous/],
-    ['a point that may group', 'time in s;rate in kbit\n0;1.234\n', /^2:3 '1.234' is ambiguous/],
+    ['an unquoted decimal comma', 'time in s,loss in %\n0,1,5\n', /^2:5 the row has 3 cells/],
+    ['an ambiguous comma', 'time in s,rate in kbit\n0,"1,234"\n', /^2:4 '1,234' is ambiguous/],
+    ['an ambiguous point', 'time in s;rate in kbit\n0;1.234\n', /^2:3 '1.234' is ambiguous/],
     [
       'a number in words',
       'time in s,loss in %\n0,about 4\n',
       /^2:3 'about 4' is not a valid number/,
     ],
-    ['a quote that stays open', 'time in s,loss in %\n0,"1\n', /^2:1 the trace is not valid CSV/],
-    ['a column that sounds like ours', 'time in s,loss in %,latency\n0,1,2\n', /^1:21 .*'latency'/],
+    ['an unclosed quote', 'time in s,loss in %\n0,"1\n', /^2:1 the trace is not valid CSV/],
     [
-      'a row whose formula failed, which is no comment',
+      'a column similar to a known one',
+      'time in s,loss in %,latency\n0,1,2\n',
+      /^1:21 .*'latency'/,
+    ],
+    [
+      'formula errors that look like comments',
       '# 5,5\ntime in s,loss in %\n0,1\n#N/A,2\n#REF!,3\n##### ,4\n#6,6\n7,#WERT!\n',
       /^4:1 '#N\/A' is not a valid number/,
       /^5:1 '#REF!' is not a valid number/,
       /^6:1 '#####' is not a valid number/,
       /^8:3 '#WERT!' is not a valid number/,
     ],
-    ['a first row that says no time, once', 'time in s,loss in %\nx,1\n1,1\n', /^2:1 'x' is no/],
+    ['an invalid first time only once', 'time in s,loss in %\nx,1\n1,1\n', /^2:1 'x' is no/],
     ['a sign', 'time in s,loss in %\n0,-1\n', /^2:3 '-1' is not a valid number/],
     ['too much loss', 'time in s,loss in %\n0,101\n', /^2:3 101% is too large/],
-    ['no rate at all', 'time in s,rate in mbit\n0,0\n', /^2:3 0mbit is too small/],
+    ['a rate of zero', 'time in s,rate in mbit\n0,0\n', /^2:3 0mbit is too small/],
     ['half a nanosecond', 'time in s,delay in ns\n0,0.5\n', /^2:3 .*whole multiple of 1ns/],
     ['a late start', 'time in s,loss in %\n1,1\n', /^2:1 the first row is at 1s/],
     [
@@ -157,7 +169,7 @@ describe('a trace as CSV', () => {
       /^4:1 this row is at 1s, but the previous row is at 2s/,
     ],
     [
-      'rows too near',
+      'rows that are too close',
       'time in us,loss in %\n0,1\n999,1\n',
       /^3:1 this row is at 999us, but the previous row is at 0s/,
     ],
@@ -174,14 +186,14 @@ describe('a trace as CSV', () => {
     ],
   ];
   for (const [what, text, ...said] of bad) {
-    it(`refuses ${what}, at its place`, () => {
+    it(`rejects ${what} and reports the position`, () => {
       const found = problems(text);
       assert.equal(found.length, said.length, found.join('\n'));
       for (const [index, pattern] of said.entries()) assert.match(found[index] ?? '', pattern);
     });
   }
 
-  it('refuses what is too large, and says no more than ten things', () => {
+  it('rejects oversized input and reports at most ten problems', () => {
     const rows = (n: number): string =>
       Array.from({ length: n }, (_, i) => `${String(i)},1\n`).join('');
     assert.deepEqual(readTraceCsv(`time in s,loss in %\n${rows(10_000)}`).problems, []);

@@ -37,8 +37,8 @@ function shown(found: readonly FaultPhase[]): readonly string[] {
   );
 } // prettier-ignore
 
-describe('a trace', () => {
-  it('begins when its fault does, and each row lasts until the next', () => {
+describe('impair with a trace', () => {
+  it('starts with the fault, and applies each row until the next one', () => {
     const found = phases(withText({ trace: 'drive.csv' }), 10, 13.5);
     assert.deepEqual(shown(found), ['10-11 1', '11-13 2', '13-13.5 3']);
     assert.deepEqual(
@@ -51,7 +51,7 @@ describe('a trace', () => {
     );
   });
 
-  it('ends as it is told: held, or begun again after a last row as long as the one before', () => {
+  it('holds the last row, or loops after giving it the length of the previous row', () => {
     const held = withText({ trace: { file: 'drive.csv', 'at-end': 'hold' } });
     assert.deepEqual(shown(phases(held, 0, 100)), ['0-1 1', '1-3 2', '3-100 3']);
     const looped = withText({ trace: { file: 'drive.csv', 'at-end': 'loop' } });
@@ -63,7 +63,7 @@ describe('a trace', () => {
     assert.deepEqual(longest, [5e9, Infinity, 5e9 * Math.floor(20_000 / 3)]);
   });
 
-  it('has an edge for each row, once for all directions, and leaves nothing behind', () => {
+  it('creates one boundary per row for all directions, and clears the state at the end', () => {
     const directions = [at, { link: 'dci', direction: 'b>a' } as const];
     const params = withText({ trace: 'drive.csv' });
     const span = { fromNs: 2e9, toNs: 6e9 };
@@ -85,7 +85,7 @@ describe('a trace', () => {
     );
   });
 
-  it('asks for the means of its columns, each row for as long as it lasts', () => {
+  it('expects the time-weighted mean of each column', () => {
     assert.deepEqual(impair.asks(withText({ trace: 'drive.csv' })), [
       { quantity: 'loss', ratio: (0.1 * 2) / 5 },
       { quantity: 'delay', ns: (20e6 + 2 * 50e6) / 5 },
@@ -93,7 +93,7 @@ describe('a trace', () => {
     ]);
   });
 
-  it('says what it is, without the folder that it lies in', () => {
+  it("describes the trace without its directory", () => {
     const params = withText({ trace: { file: '/home/a/drive.csv', 'at-end': 'loop' }, match: 'udp' });
     assert.equal(
       impair.describe(params),
@@ -102,7 +102,7 @@ describe('a trace', () => {
     assert.ok(!JSON.stringify(params).includes('home'));
   }); // prettier-ignore
 
-  it('goes with nothing that it could say itself', () => {
+  it('rejects other impairments next to a trace', () => {
     const refusals = (own: unknown): readonly string[] =>
       impair.schema.safeParse(own).error?.issues.map(({ path }) => path.join('.')) ?? [];
     assert.deepEqual(refusals({ trace: 'a.csv', delay: '1ms', loss: '1%', duplicate: '1%' }), [
@@ -114,7 +114,7 @@ describe('a trace', () => {
     assert.deepEqual(refusals({ trace: 'a.csv', match: 'udp', distribution: 'normal' }), []);
   });
 
-  it('needs netem for delays, and for the rate of a class', () => {
+  it('needs netem for delays, and for a rate limit on a class', () => {
     const needs = (text: string, own = {}): boolean =>
       impair.wants(withText({ trace: 'a.csv', ...own }, text), at, 'f').some(needsNetem);
     assert.equal(needs(csv), true);
@@ -125,7 +125,7 @@ describe('a trace', () => {
 });
 
 describe('scenarios/traces/lte-drive.csv', () => {
-  it('is the rule that it names', () => {
+  it('follows its documented formula', () => {
     const file = join(import.meta.dirname, '../../../../scenarios/traces/lte-drive.csv');
     const { rows, problems } = readTraceCsv(readFileSync(file, 'utf8'));
     assert.deepEqual(problems, []);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { linkSeen, S } from '../../observe/two-site-lab.ts';
 import { heard, neighborsOf } from '../heard.ts';
 
-describe('whether a switch learns an address where it turns up', () => {
+describe('mac-flapping verification', () => {
   const mac = 'aa:c1:ab:00:00:07';
   const learned = (index) => ({ index, address: null, mac, vlan: 0, present: true });
   const switched = async (...entries) => {
@@ -20,12 +20,12 @@ describe('whether a switch learns an address where it turns up', () => {
     return heeded();
   };
 
-  it('is seen by the port that it has it at', async () => {
+  it('detects that the address moved to the target port', async () => {
     assert.deepEqual(await switched(learned(1), learned(2)), { seen: 1, hit: 1 });
     assert.deepEqual(await switched(learned(1), learned(3)), { seen: 1, hit: 0 });
   });
 
-  it('is nothing new where it has it there anyway', async () => {
+  it('reports no reaction if the address was already on that port', async () => {
     assert.deepEqual(await switched(learned(2), learned(2)), { seen: 1, hit: 0 });
   });
 });

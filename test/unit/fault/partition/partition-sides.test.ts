@@ -23,31 +23,31 @@ function text(deafness: Deafness): readonly string[] {
 const hears = (deafness: Deafness, hearer: string): number =>
   deafness.size - (deafness.get(hearer)?.size ?? 0);
 
-describe('fault/partition/partition-sides', () => {
-  it('groups do not hear each other', () => {
+describe('partition shapes', () => {
+  it('isolates groups from each other', () => {
     assert.deepEqual(text(apart([['n1'], ['n2', 'n3']])), ['n1: n2 n3', 'n2: n1', 'n3: n1']);
   });
 
-  it('one way: only the hearers that are named', () => {
+  it('blocks only the named receivers in a one-way partition', () => {
     assert.deepEqual(text(only(apart([['n1'], ['n2', 'n3']]), ['n1'])), ['n1: n2 n3']);
   });
 
-  it('halves: the first has one more', () => {
+  it('puts the extra node in the first half', () => {
     assert.deepEqual(text(divide(nodes(3), 'halves')), ['n1: n3', 'n2: n3', 'n3: n1 n2']);
   });
 
-  it('majority: the largest minority is cut off', () => {
+  it('cuts off the largest minority', () => {
     const minority = (n: number): number => n - hears(divide(nodes(n), 'majority'), 'n1');
     assert.deepEqual([3, 4, 5, 6, 7].map(minority), [1, 1, 2, 2, 3]);
   });
 
-  it('bridge: one hears all, the halves do not hear each other', () => {
+  it('lets the bridge node reach both isolated halves', () => {
     const bridge = divide(nodes(5), 'bridge');
     assert.deepEqual(text(bridge), ['n1: n4 n5', 'n2: n4 n5', 'n4: n1 n2', 'n5: n1 n2']);
     assert.equal(hears(divide(nodes(5), 'bridge', 'n1'), 'n1'), 5);
   });
 
-  it('ring: everybody sees a majority, and no two the same one', () => {
+  it('gives every node in a ring a different majority', () => {
     for (const n of [4, 5, 6, 7, 8, 9]) {
       const ring = divide(nodes(n), 'ring');
       for (const node of nodes(n)) assert.ok(hears(ring, node) > n / 2, `${node} of ${String(n)}`);
@@ -55,12 +55,13 @@ describe('fault/partition/partition-sides', () => {
       // of an even number the two across from each other may be deaf to the same one only when n is 4
       assert.equal(new Set(views).size, n);
       for (const [hearer, unheard] of ring) {
-        for (const speaker of unheard) assert.ok(ring.get(speaker)?.has(hearer), 'both ways');
+        for (const speaker of unheard)
+          assert.ok(ring.get(speaker)?.has(hearer), 'the block is symmetric');
       }
     }
   });
 
-  it('the fewest nodes that can be divided are: with one less all hear all', () => {
+  it('partitions the minimum number of nodes, but not one fewer', () => {
     for (const into of DIVISIONS) {
       assert.ok(text(divide(nodes(FEWEST[into]), into)).length > 0, into);
     }
@@ -69,7 +70,7 @@ describe('fault/partition/partition-sides', () => {
     assert.deepEqual(text(divide(nodes(2), 'majority')), []);
   });
 
-  it('shuffles by the generator: all of them, the same for the same seed', () => {
+  it('shuffles all nodes reproducibly', () => {
     const order = shuffled(nodes(9), xoroshiro128plus(1));
     assert.deepEqual([...order].sort(), nodes(9));
     assert.notDeepEqual(order, nodes(9));

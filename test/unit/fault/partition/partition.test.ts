@@ -30,34 +30,34 @@ function wires(found: Found): readonly string[] {
 const refusal = (found: Found): string =>
   found !== undefined && 'message' in found ? found.message : 'not refused';
 
-describe('fault/partition/partition', () => {
+describe('partition', () => {
   const mesh = labOf(
     ['n1', 'n2', 'n3', 'n4'],
     ['n1 n2', 'n1 n3', 'n1 n4', 'n2 n3', 'n2 n4', 'n3 n4'],
   );
   const { star } = faultLab;
 
-  it('cuts the wires between two sides, both ways, and no other', () => {
+  it('cuts only the links between the sides, in both directions', () => {
     assert.deepEqual(wires(inLab(mesh, { groups: [['n1', 'n2'], ['n3', 'n4']] })), [
       'n1~n3 b>a: cut', 'n1~n4 b>a: cut', 'n2~n3 b>a: cut', 'n2~n4 b>a: cut',
       'n1~n3 a>b: cut', 'n2~n3 a>b: cut', 'n1~n4 a>b: cut', 'n2~n4 a>b: cut',
     ]); // prettier-ignore
   });
 
-  it('one way: only toward the side that is named', () => {
+  it('cuts only the direction toward the named side', () => {
     const pair = labOf(['n1', 'n2'], ['n1 n2']);
     assert.deepEqual(wires(inLab(pair, { groups: ['n1', 'n2'], toward: 'n2' })), [
       'n1~n2 a>b: cut',
     ]);
   });
 
-  it('ring of four: nobody hears the one across', () => {
+  it('blocks the opposite node in a ring of four', () => {
     assert.deepEqual(wires(inLab(mesh, { of: ['n1', 'n2', 'n3', 'n4'], into: 'ring' })), [
       'n1~n3 b>a: cut', 'n2~n4 b>a: cut', 'n1~n3 a>b: cut', 'n2~n4 a>b: cut',
     ]); // prettier-ignore
   });
 
-  it('behind a switch that takes no part: by source address, and the switch keeps its own frames', () => {
+  it("drops by source address behind a switch on no side, and lets the switch's own frames pass", () => {
     assert.deepEqual(wires(inLab(star, { groups: ['n1', ['n2', 'n3']] })), [
       'n1~sw b>a: 02:00:00:00:01:01 02:00:00:00:02:01',
       'n2~sw b>a: 02:00:00:00:00:01',
@@ -65,21 +65,21 @@ describe('fault/partition/partition', () => {
     ]);
   });
 
-  it('behind two switches too', () => {
+  it('drops by source address behind two switches', () => {
     const two = labOf(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
     assert.deepEqual(wires(inLab(two, { groups: ['n1', 'n2'] })), [
       'n1~sw1 b>a: 02:00:00:00:01:01', 'sw2~n2 a>b: 02:00:00:00:00:01',
     ]); // prettier-ignore
   });
 
-  it('a switch that is on a side is cut off with it', () => {
+  it('cuts off a switch together with its side', () => {
     const two = labOf(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
     assert.deepEqual(wires(inLab(two, { groups: [['n1', 'sw1'], ['n2', 'sw2']] })), [
       'sw1~sw2 b>a: cut', 'sw1~sw2 a>b: cut',
     ]); // prettier-ignore
   });
 
-  it('a router that takes no part is a way around, and said so', () => {
+  it('rejects a partition that a router on no side bypasses', () => {
     const routed = labOf(['n1', 'r', 'n2'], ['n1 r', 'r n2']);
     assert.equal(
       refusal(inLab(routed, { groups: ['n1', 'n2'] })),
@@ -89,7 +89,7 @@ describe('fault/partition/partition', () => {
 
   const lan = labOf(['a', 'b', 'c', 'sw'], ['a sw', 'b sw', 'c sw']);
 
-  it('a host on the same switch is no way around: both sides hear it', () => {
+  it('does not treat a host on the same switch as a bypass', () => {
     assert.deepEqual(wires(inLab(lan, { groups: ['a', 'b'] })), [
       'a~sw b>a: 02:00:00:00:01:01',
       'b~sw b>a: 02:00:00:00:00:01',
@@ -101,7 +101,7 @@ describe('fault/partition/partition', () => {
     ['two networks', ['ip address add 10.0.1.1/24 dev eth1', 'ip address add 10.0.2.1/24 dev eth1']],
     ['two networks, by a shell', ["sh -c 'ip addr add 10.0.1.1/24 dev eth1; ip addr add 10.0.2.1/24 dev eth1'"]],
   ] as const) {
-    it(`a router with ${what} on its one wire is a way around`, () => {
+    it(`treats a router with ${what} on its only link as a bypass`, () => {
       const nodes = lan.nodes.map((node) =>
         node.name === 'c' ? { ...node, exec: exec.map((line) => line.split(' ')) } : node,
       );
@@ -109,13 +109,13 @@ describe('fault/partition/partition', () => {
     });
   } // prettier-ignore
 
-  it('a router with a loopback address and one wire is a host', () => {
+  it('treats a node with a loopback address and one link as a host', () => {
     const exec = ['ip address add 10.0.1.1/24 dev eth1', 'ip address add 10.9.9.9/32 dev lo'];
     const nodes = lan.nodes.map((node) => ({ ...node, exec: exec.map((line) => line.split(' ')) }));
     assert.equal(wires(inLab({ ...lan, nodes }, { groups: ['a', 'b'] })).length, 2);
   });
 
-  it('two routers in a row between two networks are a way around, on one switch or on two', () => {
+  it('detects a bypass through two routers in a row', () => {
     const around = labOf(
       ['a', 'b', 'r', 's', 'sw1', 'sw2'],
       ['a sw1', 'b sw1', 'r sw1', 'r sw2', 's sw2', 's sw1'],
@@ -123,7 +123,7 @@ describe('fault/partition/partition', () => {
     assert.match(refusal(inLab(around, { groups: ['a', 'b'] })), /b can also reach a through r/);
   });
 
-  it('refuses what is on two sides, too few nodes, a stranger, and sides without a wire', () => {
+  it('rejects a node on two sides, too few nodes, a node on no side, and unconnected sides', () => {
     assert.equal(
       refusal(inLab(mesh, { groups: [['n1', 'n2'], 'n2'] })),
       'n2 is on two sides of the partition',
@@ -152,12 +152,12 @@ describe('fault/partition/partition', () => {
     ['a middle of halves', { of: ['a', 'b'], into: 'halves', middle: 'a' }],
     ['shuffled groups', { groups: ['a', 'b'], shuffle: true }],
   ] as const) {
-    it(`its schema refuses ${why}`, () => {
+    it(`rejects ${why} in the schema`, () => {
       assert.equal(faultKinds['partition']?.schema.safeParse(written).success, false);
     });
   }
 
-  it('of 200 ends is one desired state, so one transaction', () => {
+  it('composes 200 link ends into one desired state, for one transaction', () => {
     const names = Array.from({ length: 100 }, (_, i) => `h${String(i)}`);
     const wide = labOf([...names, 'sw'], names.map((name) => `${name} sw`)); // prettier-ignore
     const found = inLab(wide, { of: names, into: 'halves' });

@@ -8,7 +8,7 @@ function problem(own: unknown): string {
 }
 
 describe('refuse', () => {
-  it('is for TCP unless it says otherwise', () => {
+  it('matches TCP by default', () => {
     const all = refuse.schema.parse({});
     assert.deepEqual(all, { match: { protocol: 'tcp' }, ratio: 1, answer: 'reset' });
     assert.equal(refuse.describe(all), 'refuse tcp (reset)');
@@ -18,7 +18,7 @@ describe('refuse', () => {
     assert.equal(refuse.describe(udp), 'refuse 50% of udp any -> any port 53 (prohibited)');
   });
 
-  it('says what nobody answers', () => {
+  it('rejects protocols that cannot be answered', () => {
     for (const protocol of ['arp', 'vrrp', 'bpdu', 'ndp', 'multicast', 'ipv6']) {
       assert.match(problem({ protocol }), /use drop/, protocol);
     }

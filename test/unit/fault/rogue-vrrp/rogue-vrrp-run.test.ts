@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { addressSeen, frame, lab } from '../../observe/two-site-lab.ts';
 import { heard } from '../heard.ts';
 
-describe('whether a rogue router is heeded', () => {
+describe('rogue-vrrp verification', () => {
   const params = { version: 2, group: 51, priority: 255, intervalNs: 1e9, source: '10.0.0.9' };
   const advert = (priority) => ({
     ...{ protocol: 'vrrp', version: 2, family: 'ipv4', vrid: 51, priority },
@@ -15,7 +15,7 @@ describe('whether a rogue router is heeded', () => {
     return found;
   };
 
-  it('is seen by who gives the address up, not by who falls silent', async () => {
+  it('requires the master to release the address, not just to fall silent', async () => {
     const { heeding, heeded } = await master();
     assert.deepEqual(heeded(), { seen: 1, hit: 0 });
     const given = addressSeen(10.1, 'fw-a:eth1', '10.0.0.1/24', false);
@@ -23,7 +23,7 @@ describe('whether a rogue router is heeded', () => {
     assert.deepEqual(heeded(), { seen: 1, hit: 1 });
   });
 
-  it('is nobody where no router of its group was heard on that LAN', async () => {
+  it('reports no receiver if no router of the group was seen on that LAN', async () => {
     const nobody = { seen: 0, hit: 0 };
     const elsewhere = await heard('rogue-vrrp', params);
     assert.deepEqual(elsewhere.heeded(), nobody);
@@ -37,7 +37,7 @@ describe('whether a rogue router is heeded', () => {
     assert.deepEqual(both.heeded(), { seen: 1, hit: 0 });
   });
 
-  it('is not asked of a master that is as good, nor in a moment', async () => {
+  it('returns null for a master with equal priority or a very short fault', async () => {
     assert.equal((await master(255)).heeded(), null);
     assert.equal((await master()).heeded(10.2), null);
   });

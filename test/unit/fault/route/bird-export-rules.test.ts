@@ -7,7 +7,7 @@ import {
 const rewritten = (config: string): string =>
   prependExportRules(config, 'RULES').replaceAll(/\s+/g, ' ');
 
-describe("rules in front of BIRD's export filters", () => {
+describe('BIRD export rules', () => {
   const bgp = (channel: string): string => `protocol bgp a { ipv4 { ${channel} }; }`;
 
   for (const [form, before, after] of [

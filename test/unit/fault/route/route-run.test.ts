@@ -38,8 +38,8 @@ async function inject(
   return [told, step.undo.argv];
 }
 
-describe('a route that is leaked', () => {
-  it('is taken back line by line as it was given: vtysh stops at one that is not there yet', async () => {
+describe('route leak', () => {
+  it('undoes the lines in their original order, because vtysh stops at a line that was never applied', async () => {
     let given: readonly string[] = [];
     const [, undo] = await inject({ leak: '10.98.0.0/16' }, (argv) => {
       if (argv.includes('configure terminal')) given = linesIn(argv);

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { linkSeen } from '../../observe/two-site-lab.ts';
 import { heard } from '../heard.ts';
 
-describe('whether a storm gets in', () => {
+describe('storm verification', () => {
   const port = (tS, portState) => ({ type: 'link', ...linkSeen(tS, 'sw-b:eth2', { portState }) });
 
-  it('is denied by a port that spanning tree has closed all the time', async () => {
+  it('reports no reaction if spanning tree blocked the port throughout', async () => {
     const { heeding, heeded } = await heard('storm', {});
     assert.equal(heeded(), null);
     heeding.onReport(port(1, 4));
@@ -13,7 +13,7 @@ describe('whether a storm gets in', () => {
     assert.deepEqual(heeded(), { seen: 1, hit: 0 });
   });
 
-  it('is not asked of a port that was open for a while', async () => {
+  it('returns null if the port was forwarding for part of the time', async () => {
     const { heeding, heeded } = await heard('storm', {});
     heeding.onReport(port(1, 3));
     assert.equal(heeded(), null);

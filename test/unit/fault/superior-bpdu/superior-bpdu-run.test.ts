@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { bpdu } from '../../observe/two-site-lab.ts';
 import { heard } from '../heard.ts';
 
-describe('whether a rogue root is heeded', () => {
+describe('superior-bpdu verification', () => {
   const params = { priority: 0, mac: '02:ca:06:00:00:01' };
 
-  it('is nobody where no switch but itself runs spanning tree', async () => {
+  it('reports no receiver if only the rogue runs spanning tree', async () => {
     const { heeding, heeded } = await heard('superior-bpdu', params);
     heeding.onFrame(bpdu(11, { bridgeId: '0000.02ca06000001' }));
     assert.deepEqual(heeded(), { seen: 0, hit: 0 });
   });
 
-  it('is seen by the silence of a port that has become the root port', async () => {
+  it('detects the new root port by its silence', async () => {
     const { heeding, heeded } = await heard('superior-bpdu', params);
     heeding.onFrame(bpdu(9.8));
     assert.deepEqual(heeded(), { seen: 1, hit: 1 });

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { bpdu } from '../../observe/two-site-lab.ts';
 import { heard } from '../heard.ts';
 
-describe('whether a topology change is heeded', () => {
+describe('topology-change verification', () => {
   const params = { everyNs: 1e9 };
 
-  it('is seen by its acknowledgement', async () => {
+  it('detects the acknowledgment', async () => {
     const { heeding, heeded } = await heard('topology-change', params);
     heeding.onFrame(bpdu(11));
     assert.deepEqual(heeded(), { seen: 1, hit: 0 });
@@ -15,7 +15,7 @@ describe('whether a topology change is heeded', () => {
     assert.equal(heeded(11), null);
   });
 
-  it('is nobody where no switch runs spanning tree', async () => {
+  it('reports no receiver if no switch runs spanning tree', async () => {
     const { heeded } = await heard('topology-change', params);
     assert.deepEqual(heeded(), { seen: 0, hit: 0 });
   });

@@ -8,7 +8,7 @@ const read = (kind, written) => {
   return success ? data : error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
 };
 
-describe('adverts with an authentication header', () => {
+describe('VRRP advertisements with an authentication header', () => {
   const params = rogueVrrp.schema.parse({
     ...{ group: 51, source: '10.0.0.9', addresses: '10.0.0.1' },
     ...{ password: 'geheim', authentication: 'ah' },
@@ -20,7 +20,7 @@ describe('adverts with an authentication header', () => {
       .flatMap(({ wants }) => wants.flatMap(({ frames }) => frames))
       .map(({ hex }) => Buffer.from(hex, 'hex'));
 
-  it('are proven by HMAC-MD5-96 over what no router may change', () => {
+  it('signs the immutable fields with HMAC-MD5-96', () => {
     const [frame] = framesOf(0, 1e9);
     assert.equal(frame.readUInt8(14 + 9), 51);
     assert.equal(frame.readUInt8(14 + 20), 112);
@@ -33,7 +33,7 @@ describe('adverts with an authentication header', () => {
     assert.deepEqual(proof, expected);
   });
 
-  it('have numbers that grow, also from one step to the next', () => {
+  it('uses increasing sequence numbers, also across steps', () => {
     const numbers = [...framesOf(5e9, 15e9), ...framesOf(20e9, 30e9)].map((frame) =>
       frame.readUInt32BE(14 + 28),
     );
@@ -43,7 +43,7 @@ describe('adverts with an authentication header', () => {
 });
 
 describe('superior-bpdu', () => {
-  it('takes timers that spanning tree can live with', () => {
+  it('accepts consistent spanning tree timers', () => {
     assert.equal(read(superiorBpdu, {}).maxAgeNs, 20e9);
     assert.equal(read(superiorBpdu, { hello: '10s' }).maxAgeNs, 22e9);
     assert.equal(read(superiorBpdu, { 'forward-delay': '4s' }).maxAgeNs, 6e9);
@@ -51,7 +51,7 @@ describe('superior-bpdu', () => {
     assert.equal(read(superiorBpdu, fast).maxAgeNs, 6e9);
   });
 
-  it('refuses others, with the least that would do', () => {
+  it('rejects inconsistent timers and names the minimum', () => {
     assert.deepEqual(read(superiorBpdu, { hello: '10s', 'max-age': '6s' }), [
       "max-age: 'max-age' must be at least 22s with this 'hello'",
     ]);
@@ -64,7 +64,7 @@ describe('superior-bpdu', () => {
 describe('rogue-vrrp', () => {
   const base = { group: 51, source: '10.0.0.9', addresses: '10.0.0.1' };
 
-  it('has the password of the routers, where version 2 has one', () => {
+  it('accepts a password only for version 2', () => {
     assert.equal(read(rogueVrrp, { ...base, password: 'secret12' }).password, 'secret12');
     assert.match(read(rogueVrrp, { ...base, password: 'secret123' })[0], /1 to 8 ASCII characters/);
     assert.deepEqual(read(rogueVrrp, { ...base, version: 3, password: 'x' }), [

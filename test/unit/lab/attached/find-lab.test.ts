@@ -15,8 +15,8 @@ const container = (lab: string, node: string, more = {}) => ({
 const theirs = [container('ring', 'r2'), container('ring', 'r1'), container('other', 'a')];
 const ours = container('chaos-two-nodes-6ae98dd0', 'left', { 'chaos-run': '6ae98dd0' });
 
-describe('lab/attached/find-lab', () => {
-  it('knows a lab by its name, and its containers by their nodes', () => {
+describe('selectLabContainers', () => {
+  it('finds a lab by name and sorts its containers by node', () => {
     const found = labAmong([...theirs, ours], 'ring', undefined);
     assert.deepEqual(
       found.map(({ name, node, file }) => [name, node, file]),
@@ -27,14 +27,14 @@ describe('lab/attached/find-lab', () => {
     );
   });
 
-  it('names the labs that there are, without those of runs', () => {
+  it('lists the running labs in the error, except those started by chaos', () => {
     const message = "lab 'rign' was not found; running labs: other, ring";
     assert.throws(() => labAmong([...theirs, ours], 'rign', undefined), { message });
     const none = "lab 'ring' was not found; no containerlab lab is running";
     assert.throws(() => labAmong([ours], 'ring', undefined), { message: none });
   });
 
-  it('refuses a lab that chaos has raised, by either of its names, and says what to do', () => {
+  it('rejects a lab started by chaos under either of its names, with a hint', () => {
     for (const name of ['two-nodes', 'chaos-two-nodes-6ae98dd0']) {
       const message = `cannot attach to lab '${name}': it was started by chaos, and only labs deployed with containerlab are supported`;
       assert.throws(() => labAmong([...theirs, ours], name, undefined), { message });

@@ -129,9 +129,9 @@ function problemsOf(text: string, environment = {}): ChaosError {
   throw new Error('it was read without complaint');
 }
 
-describe('lab/clab: bad lab files', () => {
+describe('invalid lab files', () => {
   for (const { what, text, at, says, near } of bad) {
-    it(`${what}: ${at}`, () => {
+    it(`reports ${what} at ${at}`, () => {
       const error = problemsOf(text);
       assert.equal(error.code, 'invalid');
       const [problem] = error.problems;
@@ -144,7 +144,7 @@ describe('lab/clab: bad lab files', () => {
     });
   }
 
-  it('gives all problems at once, in the order of the file', () => {
+  it('reports all problems at once, in file order', () => {
     const error = problemsOf(
       topology('nodes: {a: {kind: linx}, b: {image: x}}', "links: [{endpoints: ['c:e', 'a:e']}]"),
     );
@@ -156,7 +156,7 @@ describe('lab/clab: bad lab files', () => {
     ]);
   });
 
-  it('names a misspelt topology, and that there is none', () => {
+  it('reports both a misspelled and a missing topology key', () => {
     const { problems } = problemsOf('name: lab\ntopologie:\n  nodes: {}\n');
     assert.deepEqual(
       problems.map(({ near, position }) => [position.line, near]),
@@ -167,7 +167,7 @@ describe('lab/clab: bad lab files', () => {
     );
   });
 
-  it('says nothing of links where the nodes are what is missing', () => {
+  it('does not report the links when the nodes are missing', () => {
     const link = 'links: [{endpoints: ["a:eth1", "b:eth1"]}]';
     const { problems } = problemsOf(topology(NODES.replace('nodes', 'nodse'), link));
     assert.deepEqual(
@@ -179,13 +179,13 @@ describe('lab/clab: bad lab files', () => {
     );
   });
 
-  it('says what a node without an image would have inherited', () => {
+  it('explains why a node inherited no image', () => {
     const kinds = 'kinds: {linux: {image: linux}}';
     const { problems } = problemsOf(topology(kinds, 'nodes: {a: {kind: Linux}}'));
     assert.match(problems[0]?.hint ?? '', /'Linux' does not inherit from kinds\.linux/);
   });
 
-  it('gives positions in the file as it was written, not as it was substituted', () => {
+  it('reports positions in the original file, before substitution', () => {
     const text = links('- endpoints: ["${NODE:=a}:eth1", "$OTHER:eth1", "x"]');
     assert.deepEqual(problemsOf(text, { OTHER: 'a-long-name' }).problems[0]?.position, {
       file: 'bad.clab.yml',

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { containerEnvironments } from '../../../../src/lab/clab/container-environment.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
-describe('the environment of a node', () => {
-  it("is its own, with containerlab's: labels, the number of interfaces, hosts without a proxy", () => {
+describe('node environment', () => {
+  it("adds containerlab's labels, interface count and NO_PROXY to the node's variables", () => {
     const text = `
 name: lab
 topology:

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readEnvFile } from '../../../../src/lab/clab/env-file.ts';
 
-describe('lab/clab/env-file', () => {
+describe('parseEnvFile', () => {
   // what github.com/joho/godotenv 1.5.1 gives for the same text
   const cases: readonly (readonly [string, Readonly<Record<string, string>>])[] = [
     ['A=1', { A: '1' }],
@@ -31,14 +31,14 @@ describe('lab/clab/env-file', () => {
     });
   }
 
-  it('says where a line sets nothing, and where a quote stays open', () => {
+  it('reports the position of an invalid line or an unclosed quote', () => {
     const at = (text: string): unknown =>
       readEnvFile(text).problems.map(({ line, column }) => [line, column]);
     assert.deepEqual(at('A=1\n  hello\nB=2\n'), [[2, 3]]);
     assert.deepEqual(at('A=1\nB="x\nC=2\n'), [[2, 3]]);
   });
 
-  it('takes no longer for a line that never ends', () => {
+  it('stays fast on very long lines', () => {
     const { problems } = readEnvFile(`${'a'.repeat(100_000)}${' a'.repeat(100_000)}!`);
     assert.equal(problems.length, 1);
     assert.deepEqual(readEnvFile(`A=${' '.repeat(100_000)}x`).variables, { A: 'x' });

@@ -5,8 +5,8 @@ import { keyDocs } from '../../../../src/lab/clab/key-docs.ts';
 import { nodeKeys, TABLE_DRIVERS } from '../../../../src/lab/clab/node-keys.ts';
 import { drivers } from '../../../../src/lab/registry.ts';
 
-describe('the page about keys of nodes', () => {
-  it('is docs/reference/lab-keys.md (CHAOS_UPDATE_DOCS=1 writes it)', async () => {
+describe('lab key reference', () => {
+  it('matches docs/reference/lab-keys.md (CHAOS_UPDATE_DOCS=1 updates it)', async () => {
     const file = new URL('../../../../docs/reference/lab-keys.md', import.meta.url).pathname;
     const style = (await resolveConfig(file)) ?? {};
     const formatted = await format(keyDocs(), { ...style, filepath: file });
@@ -14,7 +14,7 @@ describe('the page about keys of nodes', () => {
     assert.equal(readFileSync(file, 'utf8'), formatted);
   });
 
-  it('has a column for every driver that raises lab files', () => {
+  it('has a column for every driver that starts labs from files', () => {
     // a lab that runs already has been raised by containerlab itself
     const raising = Object.keys(drivers).filter((name) => name !== 'attach');
     assert.deepEqual([...TABLE_DRIVERS].sort(), raising.sort());
@@ -24,7 +24,7 @@ describe('the page about keys of nodes', () => {
     for (const driver of TABLE_DRIVERS) {
       const said = use[driver];
       if (!('lost' in said)) continue;
-      it(`${key}: says why ${driver} does not honour it, and what to do`, () => {
+      it(`${key}: explains why ${driver} ignores it and gives a remedy`, () => {
         assert.match(said.lost, /^[^.]{10,}; [^.]{8,}[^.]$/);
       });
     }

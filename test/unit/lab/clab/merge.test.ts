@@ -11,15 +11,15 @@ const nodesOf = (...lines: string[]): unknown => {
 };
 
 // what containerlab 0.79 (yaml.v2 2.4.0, strict) makes of the same texts; run, not read
-describe("lab/clab: aliases and '<<'", () => {
-  it('a whole node may be an alias', () => {
+describe("aliases and '<<' in lab files", () => {
+  it('accepts an alias as a whole node', () => {
     assert.deepEqual(nodesOf('a: &a {kind: linux, exec: [ip a]}', 'b: *a'), {
       a: { kind: 'linux', exec: ['ip a'] },
       b: { kind: 'linux', exec: ['ip a'] },
     });
   });
 
-  it('keys of the node replace those that came in; its maps and structs are merged, its lists replaced', () => {
+  it("lets the node's scalars and lists replace merged ones, and merges maps and structs", () => {
     const nodes = nodesOf(
       'a: &a',
       '  kind: linux',
@@ -42,7 +42,7 @@ describe("lab/clab: aliases and '<<'", () => {
     });
   });
 
-  it('a merge below a key replaces it, and of a list of merges the first wins', () => {
+  it('lets a merge replace earlier keys, and the first merge of a list win', () => {
     assert.deepEqual(
       nodesOf(
         'a: &a {image: one, type: t}',
@@ -59,7 +59,7 @@ describe("lab/clab: aliases and '<<'", () => {
     );
   });
 
-  it('reads scalars as Go does: octal, underscores, y and n, a fraction of a whole number', () => {
+  it('reads scalars like Go: octal, underscores, y and n, and fractions as integers', () => {
     assert.deepEqual(
       nodesOf(
         'a: {startup-delay: 0x10, cpu: 1_0, memory: 010, privileged: y, healthcheck: {retries: 2.9, timeout: 010}, image: null}',
@@ -76,7 +76,7 @@ describe("lab/clab: aliases and '<<'", () => {
     );
   });
 
-  it('gives the positions of what was merged', () => {
+  it('reports the original positions of merged keys', () => {
     const text = [
       'name: x',
       'topology:',

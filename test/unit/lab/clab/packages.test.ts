@@ -25,8 +25,8 @@ function packagesOf(lines) {
   return Object.fromEntries(read(lines).nodes.map(({ name, packages }) => [name, packages]));
 }
 
-describe('packages that a node has beside its image', () => {
-  it('are those of the node, else its group, kind, defaults; a list is taken whole, as containerlab merges vars', () => {
+describe('added packages', () => {
+  it('uses the whole list of the most specific level: node, group, kind, defaults', () => {
     const found = packagesOf([
       `defaults: {kind: linux, image: linux, ${chaos('mtr-tiny')}}`,
       `kinds: {linux: {${chaos('haproxy', 'keepalived')}}}`,
@@ -47,7 +47,7 @@ describe('packages that a node has beside its image', () => {
     });
   });
 
-  it('are no reason to say that config is lost; what else is in there is', () => {
+  it('reports config as ignored only if it has other variables', () => {
     const lost = (config) =>
       read([`nodes: {a: {kind: linux, image: linux, ${config}}}`]).notHonoured.map(
         ({ key }) => key,
@@ -58,7 +58,7 @@ describe('packages that a node has beside its image', () => {
     ]);
   });
 
-  it('are refused where the archive has none of that name, with a near one', () => {
+  it('rejects an unknown package and suggests a similar name', () => {
     const archive = new Set(['haproxy', 'keepalived']);
     const lines = [`nodes: {a: {kind: linux, image: linux, ${chaos('keepalived', 'haproxi')}}}`];
     const [problem, ...others] = problemsOf(lines, { packageNames: () => archive });
@@ -69,7 +69,7 @@ describe('packages that a node has beside its image', () => {
     assert.deepEqual(problemsOf(lines), []);
   });
 
-  it('are refused for a container, and for an image that runs as it was pulled', () => {
+  it('rejects packages for containers and pulled images', () => {
     const lines = [`nodes: {a: {kind: linux, image: 'alpine:3', ${chaos('haproxy')}}}`];
     const messages = (more) => problemsOf(lines, more).map(({ message }) => message);
     assert.deepEqual(messages({ foreignImages: true }), ['packages cannot be added to containers']);
@@ -78,12 +78,12 @@ describe('packages that a node has beside its image', () => {
     ]);
   });
 
-  it('are none of a lab that runs already', () => {
+  it('ignores packages in an existing lab', () => {
     const lines = [`nodes: {a: {kind: linux, image: linux, ${chaos('haproxy')}}}`];
     assert.equal(read(lines, { isRunning: true }).nodes[0]?.packages, undefined);
   });
 
-  it('are said to be idle where nothing configures nor starts their daemon', () => {
+  it('warns about a daemon that is neither configured nor started', () => {
     const idle = (more) =>
       read([`nodes: {a: {kind: linux, image: linux, ${chaos('haproxy')}${more}}}`]).notHonoured.map(
         ({ message }) => message,
@@ -96,7 +96,7 @@ describe('packages that a node has beside its image', () => {
     assert.deepEqual(idle(", exec: ['haproxy -D -f /h.cfg']"), []);
   });
 
-  it('are advised where the configuration of a daemon is bound that the node has not', () => {
+  it('suggests a package when the configuration of a missing daemon is bound', () => {
     const said = (image, target, packages = '') =>
       read([
         `nodes: {a: {kind: linux, image: ${image}, binds: ['x:${target}'] ${packages}}}`,

@@ -18,7 +18,7 @@ function nodeOf(topology: Topology, name: string): TopologyNode {
   return node;
 }
 
-describe('lab/clab/readTopology', () => {
+describe('readTopology', () => {
   const inherited = `
 name: Lab.1
 topology:
@@ -55,7 +55,7 @@ topology:
     labelled: {group: anything, image: busybox}
 `;
 
-  it('inherits node, group, kind, defaults, key by key', () => {
+  it('inherits from group, kind and defaults, key by key', () => {
     const topology = read(inherited, { HOME: '/home/me' });
     const r1 = nodeOf(topology, 'R1.Core');
     assert.equal(topology.name, 'Lab.1');
@@ -75,7 +75,7 @@ topology:
     assert.deepEqual(r1.position, { file: 'x/any-name.yaml', line: 26, column: 5 });
   });
 
-  it('lets the node have the last word, and replaces magic variables', () => {
+  it('lets the node override inherited values, and expands magic variables', () => {
     const r2 = nodeOf(read(inherited, { HOME: '/h' }), 'r2');
     assert.equal(r2.env['D'], 'node');
     assert.deepEqual(r2.exec.at(-1), ['echo', 'r2', 'clab-Lab.1', '/lab/clab-Lab.1']);
@@ -87,14 +87,14 @@ topology:
     assert.equal(r2.sysctls['net.ipv4.ip_forward'], '1');
   });
 
-  it("puts an image's sysctls below those of the file", () => {
+  it("lets the file's sysctls override the image's", () => {
     const topology = read(inherited, { HOME: '/h' });
     // image frr: 1; defaults of the file: 0
     assert.equal(nodeOf(topology, 'R1.Core').sysctls['net.ipv4.ip_forward'], '0');
     assert.equal(nodeOf(topology, 'R1.Core').sysctls['net.ipv6.conf.all.forwarding'], '1');
   });
 
-  it('takes a kind from the group, and a group that is not defined as a label', () => {
+  it('inherits the kind from the group, and treats an undefined group as a label', () => {
     const topology = read(`
 name: lab
 topology:
@@ -112,7 +112,7 @@ topology:
     );
   });
 
-  it('keeps the text of values, as Go does: 010, on, 1e3, null', () => {
+  it('keeps the source text of values like Go: 010, on, 1e3, null', () => {
     const { nodes } = read(`
 name: lab
 topology:
@@ -123,7 +123,7 @@ topology:
     assert.deepEqual(nodes[0].labels, { n: '1.50' });
   });
 
-  it('reads env files below env', () => {
+  it('lets env override env files', () => {
     const { nodes } = read(`
 name: lab
 topology:
@@ -133,7 +133,7 @@ topology:
     assert.deepEqual(nodes[0]?.env, { A: 'own', B: 'from file' });
   });
 
-  it('substitutes the environment before it reads', () => {
+  it('substitutes environment variables before parsing', () => {
     const text = `
 name: \${LAB:=lab}
 topology:
@@ -144,7 +144,7 @@ topology:
     assert.equal(read(text, { ADVERT: '0.1' }).nodes[0]?.env['ADVERT'], '0.1');
   });
 
-  it('follows anchors and merges', () => {
+  it('resolves anchors and merges', () => {
     const { nodes } = read(`
 name: lab
 topology:
@@ -162,7 +162,7 @@ topology:
     );
   });
 
-  it('says what it does not honour, by node and key', () => {
+  it('reports ignored settings by node and key', () => {
     const { notHonoured } = read(`
 name: lab
 mgmt: {network: x}
@@ -189,8 +189,8 @@ topology:
   });
 });
 
-describe('lab/clab/readTopology: as containerlab merges', () => {
-  it('keeps the first of equal entries of lists, over all levels', () => {
+describe('readTopology: containerlab compatibility', () => {
+  it('keeps the first of equal list entries across all levels', () => {
     const { nodes } = read(`
 name: lab
 topology:
@@ -209,7 +209,7 @@ topology:
     );
   });
 
-  it('takes 0 and null for what nobody has set', () => {
+  it('treats 0 and null as unset', () => {
     const { nodes, notHonoured } = read(`
 name: lab
 topology:
@@ -223,7 +223,7 @@ topology:
     assert(!notHonoured.some(({ key }) => key === 'ports'));
   });
 
-  it('looks kinds up as they are written, and says what that loses', () => {
+  it('looks up kinds case-sensitively and warns about a mismatch', () => {
     const { nodes, notHonoured } = read(`
 name: lab
 topology:
@@ -244,7 +244,7 @@ topology:
     );
   });
 
-  it('gives a node without any key nothing of the group of its kind', () => {
+  it("does not apply the kind's group to a node without keys", () => {
     const { nodes } = read(`
 name: lab
 topology:
@@ -259,7 +259,7 @@ topology:
     );
   });
 
-  it('gives an interface with too long a name another, and its own as an alternative', () => {
+  it('renames an interface whose name is too long, and keeps the original as an alternative name', () => {
     const { links, nodes } = read(`
 name: lab
 topology:
@@ -275,7 +275,7 @@ topology:
     assert.deepEqual(nodes[1]?.exec, []);
   });
 
-  it('leaves out what containerlab itself would write, and says so', () => {
+  it('skips binds of files that containerlab generates, with a notice', () => {
     const text = `
 name: lab
 topology:
@@ -292,7 +292,7 @@ topology:
     );
   });
 
-  it('says which variables nobody has set, but for those of a shell in a node', () => {
+  it("reports unset variables, except in commands for a node's shell", () => {
     const { notHonoured } = read(`
 name: lab # $COMMENT
 topology:
@@ -311,7 +311,7 @@ topology:
     );
   });
 
-  it('names the place in an env file that sets nothing, once for all nodes', () => {
+  it('reports an invalid line in an env file once for all nodes', () => {
     const text = `
 name: lab
 topology:
@@ -336,7 +336,7 @@ topology:
   });
 });
 
-describe('lab/clab/readTopology: links', () => {
+describe('readTopology: links', () => {
   const nodes = 'nodes: {a: , b: , c: {network-mode: none}}';
   const withLinks = (...links: string[]): Topology =>
     read(
@@ -351,7 +351,7 @@ describe('lab/clab/readTopology: links', () => {
         .join('\n'),
     );
 
-  it('names them: own name, a~b where that is one link, else with interfaces', () => {
+  it('names a link by its own name, a~b if unique, or its endpoints', () => {
     const { links } = withLinks(
       "- endpoints: ['a:eth1', 'b:eth1']",
       "- endpoints: ['b:eth2', 'a:eth2']",
@@ -368,7 +368,7 @@ describe('lab/clab/readTopology: links', () => {
     );
   });
 
-  it('reads rate, limit and mtu of ours, and has defaults', () => {
+  it('reads rate, limit and mtu from the chaos vars, with defaults', () => {
     const { links } = withLinks(
       "- {endpoints: ['a:eth1', 'b:eth1'], vars: {chaos: {rate: 10mbit, limit: 50, mtu: 1500}, other: 1}}",
       "- {endpoints: ['a:eth2', 'c:eth2'], mtu: 9000, labels: {x: y}}",
@@ -384,7 +384,7 @@ describe('lab/clab/readTopology: links', () => {
     );
   });
 
-  it('gives each end a MAC that is always the same, or the one that is given', () => {
+  it('gives each endpoint a deterministic MAC unless one is configured', () => {
     const { links } = withLinks(
       "- endpoints: ['a:eth1', 'b:eth1']",
       '- {type: veth-stitch, endpoints: [{node: b, interface: e1, mac: "02:00:00:00:00:AA"}, {node: c, interface: e1}]}',
@@ -396,7 +396,7 @@ describe('lab/clab/readTopology: links', () => {
   });
 });
 
-describe('lab/clab/planCopies', () => {
+describe('planCopies', () => {
   it('plans one copy of each source and rewrites the binds', () => {
     const topology = read(`
 name: lab
@@ -419,7 +419,7 @@ topology:
     assert.equal(nodeOf(topology, 'b').binds[1]?.source, '/lab/b/x.conf');
   });
 
-  it('says which group is none, and which words no shell reads', () => {
+  it('warns about a misspelled group and about shell operators in exec', () => {
     const { nodes, notHonoured } = read(`
 name: x
 topology:

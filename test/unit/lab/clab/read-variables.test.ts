@@ -3,21 +3,21 @@ import { readVariables } from '../../../../src/lab/clab/read-variables.ts';
 
 const read = (text) => readVariables(text, 'x.clab_vars.yml');
 
-describe('lab/clab: variables of templates', () => {
-  it('have the values that Go reads', () => {
+describe('readVariables', () => {
+  it('returns the values that Go reads', () => {
     const text = 'a: 010\nb: 1_0\nc: 0x10\nd: yes\ne: "010"\nf: 1.50\ng: [1, {h: n}]\ni:\n';
     assert.deepEqual(read(text), {
       ...{ a: 8, b: 10, c: 16, d: true, e: '010', f: 1.5, g: [1, { h: false }], i: undefined },
     });
   });
 
-  it('may be none', () => {
+  it('accepts a file without variables', () => {
     for (const text of ['', '\uFEFF# nothing yet\r\n\r\n', '---\n', '{}']) {
       assert.deepEqual(read(text) ?? {}, {}, JSON.stringify(text));
     }
   });
 
-  it('are a map', () => {
+  it('rejects a file that is not a map', () => {
     for (const text of ['- a\n', 'a\n']) {
       assert.throws(() => read(text), {
         code: 'invalid',

@@ -10,8 +10,8 @@ import { anyLab } from './lab-arbitraries.ts';
 const read = (text: string): LabDocument =>
   readDocument(text, 'x.clab.yml', { environment: { HOME: '/h', X: '1' } });
 
-describe('lab/clab: read, write, read', () => {
-  it('what is written is read as the same document (2,000 topologies)', () => {
+describe('lab file round trip', () => {
+  it('reads a written document back unchanged (2,000 topologies)', () => {
     fc.assert(
       fc.property(anyLab, (lab) => {
         assert.deepEqual(read(writeDocument(lab)), lab);
@@ -20,7 +20,7 @@ describe('lab/clab: read, write, read', () => {
     );
   });
 
-  it('a file of another hand is read, written and read as the same document (500 topologies)', () => {
+  it('preserves a document from another YAML writer (500 topologies)', () => {
     let reads = 0;
     const styles = fc.record({
       flowLevel: fc.integer({ min: -1, max: 6 }),

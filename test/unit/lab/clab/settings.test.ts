@@ -24,17 +24,17 @@ function complaints(nodes: string): readonly string[] {
   return [];
 }
 
-describe('what a lab file says of how a node runs', () => {
-  it('is nothing for most', () => {
+describe('node settings', () => {
+  it('returns no settings for an ordinary node', () => {
     assert.equal(settingsOf('{ exec: [ip link] }'), undefined);
   });
 
-  it('is one command of entrypoint and cmd, split as containerlab does', () => {
+  it('joins entrypoint and cmd into one command, split like containerlab', () => {
     const { command } = settingsOf(`{ entrypoint: 'env A="b c"', cmd: sleep 1 }`) ?? {};
     assert.deepEqual(command, ['env', 'A=b c', 'sleep', '1']);
   });
 
-  it("is a health check with Docker's defaults, through a shell where it says so", () => {
+  it("reads a health check with Docker's defaults, and uses a shell for CMD-SHELL", () => {
     const { healthcheck } =
       settingsOf(`{ healthcheck: { test: [CMD-SHELL, a, b], retries: 2 } }`) ?? {};
     assert.deepEqual(healthcheck, {
@@ -44,7 +44,7 @@ describe('what a lab file says of how a node runs', () => {
     assert.equal(settingsOf('{ healthcheck: { test: [NONE] } }'), undefined);
   });
 
-  it('is who waits for whom, and before which of its own stages', () => {
+  it('reads each wait-for with the stage that it delays', () => {
     const wait = (stage: string): string =>
       `{ stages: { create: { wait-for: [{ node: b, stage: ${stage} }] } } }`;
     const of = (stage: string): unknown =>
@@ -59,7 +59,7 @@ describe('what a lab file says of how a node runs', () => {
     ]);
   });
 
-  it('is refused where nodes wait for each other, for nobody, or for an end that does not come', () => {
+  it('rejects circular waits, unknown nodes, and waiting for a node that never exits', () => {
     const wait = (node: string, stage: string): string =>
       `{ stages: { configure: { wait-for: [{ node: ${node}, stage: ${stage} }] } } }`;
     assert.deepEqual(complaints(`    a: ${wait('b', 'healthy')}\n    b: ${wait('a', 'healthy')}`), [
@@ -73,7 +73,7 @@ describe('what a lab file says of how a node runs', () => {
     ]);
   });
 
-  it('is read of any number of nodes that wait for all those before them', () => {
+  it('handles many nodes that each wait for all earlier ones', () => {
     const nodes = Array.from({ length: 40 }, (_, k) => {
       const before = Array.from({ length: k }, (_, j) => `{ node: n${j}, stage: configure }`);
       return `    n${k}: { stages: { create: { wait-for: [${before.join(', ')}] } } }`;
@@ -81,13 +81,13 @@ describe('what a lab file says of how a node runs', () => {
     assert.equal(read(nodes.join('\n')).nodes.at(-1)?.settings?.waitFor?.length, 39);
   });
 
-  it('loses no commands of a node that is called as a stage is', () => {
+  it('keeps the commands of a node that is named like a stage', () => {
     const exec = '{ stages: { configure: { exec: [{ command: ip link }] } } }';
     const { nodes, notHonoured } = read(`    exit: ${exec}\n    create: ${exec}`);
     assert.deepEqual([nodes.map((node) => node.exec.length), notHonoured], [[1, 1], []]);
   });
 
-  it('is refused where it is no size, no path, no check', () => {
+  it('rejects an invalid size, mount point or health check', () => {
     assert.deepEqual(complaints('    a: { memory: much }'), ["'much' is not a valid size"]);
     assert.deepEqual(complaints('    a: { tmpfs: { data: size=1m } }'), [
       "the mount point 'data' is not an absolute path",
@@ -97,13 +97,13 @@ describe('what a lab file says of how a node runs', () => {
     ]);
   });
 
-  it('reads sizes as go-humanize does', () => {
+  it('parses sizes like go-humanize', () => {
     const sizes = { '64mb': 64e6, '1Gb': 1e9, '512 KiB': 524288, '1,000': 1000, '1.5k': 1500 };
     for (const [text, bytes] of Object.entries(sizes)) assert.equal(bytesOf(text), bytes, text);
     for (const text of ['', 'x', '1 furlong', '-1']) assert.equal(bytesOf(text), undefined, text);
   });
 
-  it('is left out by one driver and not by the other, and said so', () => {
+  it('reports the ignored keys per driver', () => {
     const topology = read('    a: { memory: 1Gb, ports: ["80:80"], privileged: true }');
     const keys = (driver: string): readonly string[] =>
       notHonouredBy(topology, driver).map(({ key }) => key);

@@ -4,15 +4,15 @@ import { globSync } from 'tinyglobby';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 import { imageFor } from '../../../../src/service/registry.ts';
 
-describe('labs/', () => {
+describe('bundled labs', () => {
   const files = globSync('labs/*/*.clab.yml').sort();
 
-  it('are there', () => {
+  it('finds the lab files', () => {
     assert.ok(files.length >= 4, files.join(', '));
   });
 
   for (const file of files) {
-    it(`${file} is read without complaint, and nothing of it is left out`, () => {
+    it(`reads ${file} without problems or ignored settings`, () => {
       const topology = readTopology(readFileSync(file, 'utf8'), file, {
         environment: {},
         exists: existsSync,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { OpenQuote, splitCommand } from '../../../../src/lab/clab/shlex.ts';
 
-describe('lab/clab/shlex', () => {
+describe('splitCommand', () => {
   const cases: readonly (readonly [string, readonly string[]])[] = [
     ['ip addr add 10.0.0.1/24 dev eth1', ['ip', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1']],
     ['  a \t b\n', ['a', 'b']],
@@ -20,7 +20,7 @@ describe('lab/clab/shlex', () => {
     });
   }
 
-  it('points at what is left open', () => {
+  it('reports the position of an unclosed quote or a trailing backslash', () => {
     assert.throws(
       () => splitCommand('echo "a'),
       (e) => e instanceof OpenQuote && e.index === 5,

@@ -43,18 +43,18 @@ const cases: readonly (readonly [string, string])[] = [
   ['100$', '100$'],
 ];
 
-describe('lab/clab/substitute', () => {
+describe('substitute', () => {
   for (const [given, expected] of cases) {
-    it(`${JSON.stringify(given)} is ${JSON.stringify(expected)}`, () => {
+    it(`expands ${JSON.stringify(given)} to ${JSON.stringify(expected)}`, () => {
       assert.equal(substitute(given, environment, 'f').text, expected);
     });
   }
 
-  it('does not take what every object has for a variable', () => {
+  it('does not treat object prototype properties as variables', () => {
     assert.equal(substitute('${constructor:-none}', {}, 'f').text, 'none');
   });
 
-  it('says what containerlab drops without a word', () => {
+  it('reports the operators that containerlab silently drops', () => {
     const { dropped } = substitute('a ${BAR%.*} ${BAR:-x} ${BAR:?why}', environment, 'f');
     assert.deepEqual(dropped, [
       { offset: 2, text: '${BAR%.*}' },
@@ -62,7 +62,7 @@ describe('lab/clab/substitute', () => {
     ]);
   });
 
-  it('refuses a brace that its line does not close, at the brace', () => {
+  it('rejects a brace that is not closed on its line, and reports its position', () => {
     assert.throws(
       () => substitute('a: 1\nb: ${BAR\nc: }', environment, 'f'),
       (error) =>
@@ -72,7 +72,7 @@ describe('lab/clab/substitute', () => {
     );
   });
 
-  it('maps each character of what is copied back to its place', () => {
+  it('maps each copied character back to its source offset', () => {
     const part = fc.constantFrom(
       'a',
       ' b: ',

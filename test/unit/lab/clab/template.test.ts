@@ -39,14 +39,14 @@ const cases: readonly (readonly [string, string])[] = [
   ['{{ true }} {{ 0x10 }} {{ print "a" "b" }}', 'true 16 ab'],
 ]; // prettier-ignore
 
-describe('lab/clab/template', () => {
+describe('renderTemplate', () => {
   for (const [given, expected] of cases) {
-    it(`${given} is ${JSON.stringify(expected)}`, () => {
+    it(`renders ${given} as ${JSON.stringify(expected)}`, () => {
       assert.equal(render(given), expected);
     });
   }
 
-  it('takes what no variables file gives for nothing, and prints none of it', () => {
+  it('treats an undefined variable as nil, and rejects printing it', () => {
     const text = '{{ if .a }}a{{ end }}{{ if .a.b }}b{{ else }}-{{ end }}{{ range .c }}c{{ end }}';
     assert.equal(renderTemplate(text, undefined, 'f').text, '-');
     assert.equal(render(text), '-');
@@ -56,7 +56,7 @@ describe('lab/clab/template', () => {
     assert.throws(() => render('{{ .prefix.b }}'), { code: 'invalid' });
   });
 
-  it('compares no number with a text', () => {
+  it('rejects comparing a number with a string', () => {
     assert.equal(
       render('{{ eq .num 2 }} {{ ne .prefix "leaf" }} {{ eq .missing 2 }}'),
       'true false false',
@@ -66,7 +66,7 @@ describe('lab/clab/template', () => {
     }
   });
 
-  it('makes a lab of a loop, and finds its mistakes where they are written', () => {
+  it('builds a lab from a loop, and reports problems at their template positions', () => {
     const text = [
       'name: t',
       'topology:',

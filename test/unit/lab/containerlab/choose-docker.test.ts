@@ -15,7 +15,7 @@ const lacks = (detail: string, ...fix: readonly string[]): DockerOffer => ({
 const all: DockerOffers = { host: works, own: works, guest: works };
 const auto: DockerAsked = { docker: 'auto', kernel: 'auto', clock: 'auto' };
 
-describe('where the Docker of a lab runs', () => {
+describe('chooseDocker', () => {
   const choices: readonly (readonly [Partial<DockerAsked>, Partial<DockerOffers>, string])[] = [
     [{}, {}, 'host'],
     [{}, { host: lacks('no daemon answers') }, 'own'],
@@ -28,13 +28,13 @@ describe('where the Docker of a lab runs', () => {
     [{ docker: 'host', kernel: 'host', clock: 'real' }, {}, 'host'],
   ];
   for (const [asked, offers, place] of choices) {
-    it(`${JSON.stringify(asked)} where not ${Object.keys(offers).join(', ')}: ${place}`, () => {
+    it(`chooses ${place} for ${JSON.stringify(asked)} with unavailable [${Object.keys(offers).join(', ')}]`, () => {
       const choice = chooseDocker({ ...auto, ...asked }, { ...all, ...offers });
       assert.equal(choice.place, place);
     });
   }
 
-  it('says what was chosen, and why the better ones were not', () => {
+  it('explains the choice and why the preferred ones were skipped', () => {
     const offers = { ...all, host: lacks('no daemon answers'), own: lacks('no /proc/modules') };
     assert.equal(
       chooseDocker(auto, offers).why,
@@ -44,7 +44,7 @@ describe('where the Docker of a lab runs', () => {
     );
   });
 
-  it('refuses what was asked for by name and is not there, with what repairs it', () => {
+  it('rejects an explicit choice that is unavailable, with a fix', () => {
     const offers = {
       ...all,
       own: lacks('dockerd is not installed', 'apt-get', 'install', '-y', 'docker.io'),
@@ -63,7 +63,7 @@ describe('where the Docker of a lab runs', () => {
     );
   });
 
-  it('refuses what cannot be', () => {
+  it('rejects impossible combinations', () => {
     assert.throws(() => chooseDocker({ ...auto, clock: 'warp' }, all), {
       code: 'cannot-run-here',
       message: /cannot run with the warp clock/,

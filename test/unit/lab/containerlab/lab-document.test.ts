@@ -22,7 +22,7 @@ topology:
     - endpoints: [a:eth2, b:eth2]
 `;
 
-describe('the topology file that stock containerlab deploys', () => {
+describe('createDeployDocument', () => {
   const topology = readTopology(LAB, 'pair.clab.yml', { environment: {}, directory: '/lab' });
   const document = deployDocument(topology, {
     name: 'chaos-pair',
@@ -34,7 +34,7 @@ describe('the topology file that stock containerlab deploys', () => {
     links: Record<string, unknown>[];
   };
 
-  it('has two host links for each link, with its MTU and the MAC of its end', () => {
+  it("creates two host links per link, with its MTU and the endpoint's MAC", () => {
     assert.deepEqual(
       links.map((link) => [link['type'], link['host-interface'], link['mtu']]),
       [
@@ -49,7 +49,7 @@ describe('the topology file that stock containerlab deploys', () => {
     assert.deepEqual(end, { node: 'a', interface: 'eth1', mac });
   });
 
-  it('lets nothing come back by itself, come by another way, or be pulled', () => {
+  it('disables restarts, the management network and pulls', () => {
     for (const node of Object.values(nodes)) {
       assert.equal(node['restart-policy'], 'no');
       assert.equal(node['network-mode'], 'none');
@@ -57,22 +57,22 @@ describe('the topology file that stock containerlab deploys', () => {
     }
   });
 
-  it('leaves what waits for daemons or interfaces to us', () => {
+  it('omits the settings that need daemons or interfaces', () => {
     assert.equal(nodes['a']?.['exec'], undefined);
     const sysctls = nodes['a']?.['sysctls'] as Record<string, string>;
     assert.equal(sysctls['net.ipv4.conf.eth1/10.rp_filter'], undefined);
     assert.equal(sysctls['net.ipv4.tcp_fin_timeout'], '7');
-    assert.equal(sysctls['net.ipv4.ip_forward'], '1', 'an frr image routes');
+    assert.equal(sysctls['net.ipv4.ip_forward'], '1', 'the frr image enables forwarding');
   });
 
-  it('binds copies of the run, read-only where the lab says so', () => {
+  it("binds the run's copies and keeps the read-only flag", () => {
     assert.deepEqual(nodes['a']?.['binds'], [
       '/run/binds/a/0:/data',
       '/run/binds/a/1:/etc/frr/frr.conf:ro',
     ]);
   });
 
-  it('is read as it was meant', () => {
+  it('survives writing and reading', () => {
     const text = writeDocument(document);
     assert.match(text, /PRICE: "\$\$5"/);
     assert.deepEqual(readDocument(text, 'deploy.clab.yml', { environment: {} }), document);

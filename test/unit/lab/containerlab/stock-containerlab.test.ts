@@ -5,16 +5,16 @@ const A = { lab_name: 'x', name: 'clab-x-a', container_id: '0a', image: 'i', sta
 const OTHER = { ...A, lab_name: 'y', name: 'clab-y-a' };
 const READ = [{ name: 'clab-x-a', id: '0a', state: 'running' }];
 
-describe("containerlab's JSON", () => {
-  it('is a map of labs (0.68 and later)', () => {
+describe('parseContainerList', () => {
+  it('reads a map of labs (0.68 and later)', () => {
     assert.deepEqual(readContainers(JSON.stringify({ x: [A], y: [OTHER] }), 'x'), READ);
   });
 
-  it('is one list of containers (before)', () => {
+  it('reads a single list of containers (before 0.68)', () => {
     assert.deepEqual(readContainers(JSON.stringify({ containers: [A, OTHER] }), 'x'), READ);
   });
 
-  it('is refused when it is neither', () => {
+  it('rejects other formats', () => {
     assert.throws(() => readContainers('{"x": [{"name": 1}]}', 'x'));
   });
 });

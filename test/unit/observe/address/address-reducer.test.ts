@@ -11,7 +11,7 @@ function start(params: AddressParams): { board: Board; reducer: AddressReducer }
 }
 
 describe('AddressReducer', () => {
-  it('says nothing of the whole before every node was heard of', () => {
+  it('leaves the totals unset until every node has reported', () => {
     const { board, reducer } = start(PAIR);
     reducer.onAddress(addressSeen(1, 'fw-a:eth1', '10.0.0.100/24'));
     assert.equal(board.get('vip.holds["fw-a"]'), true);
@@ -20,7 +20,7 @@ describe('AddressReducer', () => {
     assert.equal(board.get('vip.holder'), 'fw-a');
   });
 
-  it('tells when two have it, and when nobody has', () => {
+  it('reports two holders and no holder', () => {
     const { board, reducer } = start(PAIR);
     reducer.onLink(linkSeen(1, 'fw-a:eth1'));
     reducer.onLink(linkSeen(1, 'fw-b:eth1'));
@@ -36,7 +36,7 @@ describe('AddressReducer', () => {
     );
   });
 
-  it('counts no interface that nobody can reach', () => {
+  it('does not count an interface without carrier', () => {
     const { board, reducer } = start({ ...PAIR, address: 'FD00:0::1' });
     reducer.onLink(linkSeen(1, 'fw-a:eth1'));
     reducer.onLink(linkSeen(1, 'fw-b:eth1'));
@@ -46,7 +46,7 @@ describe('AddressReducer', () => {
     assert.deepEqual(board.history('vip.holders'), [[0, 1], [1, 2], [0, 3], [1, 4]]); // prettier-ignore
   });
 
-  describe('without nodes', () => {
+  describe('without a node list', () => {
     const hold = (reducer: AddressReducer, tS: number, end: string, present = true): void => {
       reducer.onAddress(addressSeen(tS, end, '10.0.0.100/24', present));
     };
@@ -57,7 +57,7 @@ describe('AddressReducer', () => {
     };
     const holders = (board: Board) => board.history('vip.holders').map(([count]) => count);
 
-    it('does not take one address behind two routers for a conflict', () => {
+    it('does not report a conflict for the same address in separate networks', () => {
       const { board, reducer } = up();
       hold(reducer, 1, 'fw-a:eth2');
       hold(reducer, 2, 'fw-b:eth2');
@@ -74,7 +74,7 @@ describe('AddressReducer', () => {
       assert.equal(board.get('vip.holders'), 0);
     });
 
-    it('counts an address that moves from one network to another as one', () => {
+    it('counts one holder when the address moves between networks', () => {
       const { board, reducer } = up();
       hold(reducer, 1, 'fw-a:eth2');
       hold(reducer, 2, 'fw-a:eth2', false);
@@ -83,7 +83,7 @@ describe('AddressReducer', () => {
       assert.equal(board.get('vip.holder'), 'fw-b');
     });
 
-    it('knows two in one LAN, through its bridges, and says so', () => {
+    it('counts two holders in a bridged LAN and adds a notice', () => {
       const { board, reducer } = up();
       hold(reducer, 1, 'fw-a:eth1');
       hold(reducer, 2, 'fw-b:eth1');
@@ -92,7 +92,7 @@ describe('AddressReducer', () => {
       assert.match(reducer.notices.get('together') ?? '', /counted together\. If VLANs or tunnels/);
     });
 
-    it('takes for one network what a bridge or a tunnel in a node may join', () => {
+    it('treats LANs as one network if a bridge or tunnel in a node may connect them', () => {
       const port = { bridge: 'br0', portState: 3 } as const;
       const bridged = up();
       for (const end of ['r1:eth1', 'r1:eth2', 'r2:eth1', 'r2:eth2'])

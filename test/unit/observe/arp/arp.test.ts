@@ -8,14 +8,14 @@ const address = '10.0.0.1';
 const [A, B, VIRTUAL] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:01:33'];
 
 describe('arp', () => {
-  it('refuses a MAC address that is none, and hosts without an address', () => {
+  it('rejects an invalid MAC address, hosts without an address, and a lab with nothing to observe', () => {
     assert.equal(arp.refuse({ mac: 'fw-a:eht1' }, lab).near, 'fw-a:eth1');
     assert.deepEqual(arp.refuse({ nodes: ['r1'] }, lab).path, ['nodes']);
     assert.match(arp.refuse({}, { ...lab, nodes: lab.nodes.slice(2) }).message, /no bridge/);
   });
 });
 
-describe('CachesReducer', () => {
+describe('NeighborCacheReducer', () => {
   let board, reducer;
   const learn = (host, mac) =>
     reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
@@ -35,7 +35,7 @@ describe('CachesReducer', () => {
     learn('r1', A);
   });
 
-  it('has a host misled until it follows the address, also by way of no answer', () => {
+  it('counts a host as misled until its entry is removed, and counts the later move', () => {
     assert.deepEqual(seen(), ['fw-a', false, 0, 0]);
     reducer.onLink(linkSeen(1, 'fw-a:eth1', { mac: A, gone: true }));
     assert.deepEqual(seen(), ['fw-a', false, 1, 0]);
@@ -47,12 +47,12 @@ describe('CachesReducer', () => {
     assert.deepEqual(seen(), ['fw-b', false, 0, 1]);
   });
 
-  it('has a conflict when all hosts believe the same impostor', () => {
+  it('reports a conflict when all hosts have cached the same spoofed MAC address', () => {
     for (const host of ['r1', 'r2']) learn(host, '02:ca:06:00:00:01');
     assert.deepEqual(seen(), ['other', true, 2, 1]);
   });
 
-  it('gives a virtual MAC address to those that have the address', () => {
+  it('attributes a virtual MAC address to the nodes that hold the IP address', () => {
     for (const end of ['fw-a:vrrp', 'fw-b:vrrp'])
       reducer.onLink(linkSeen(1, end, { mac: VIRTUAL }));
     learn('r1', VIRTUAL);
@@ -62,7 +62,7 @@ describe('CachesReducer', () => {
     assert.deepEqual(seen(), ['fw-b', false, 0, 1]);
   });
 
-  it('knows nothing of all while one cache is lost, and never again how many moves there were', () => {
+  it('reports unknown totals while a cache is lost, and keeps the move count unknown afterward', () => {
     reducer.onLost('r2', S);
     learn('r1', B);
     assert.deepEqual(seen(), ['fw-b', null, null, null]);
@@ -72,7 +72,7 @@ describe('CachesReducer', () => {
 });
 
 describe('MacTablesReducer', () => {
-  it('tells VLANs apart, and knows no table of a switch that is no Linux bridge', () => {
+  it('distinguishes VLANs, and reports unknown for a switch that is not a Linux bridge', () => {
     const board = new Board(arp.signals('l2', { mac: A }, lab));
     const reducer = new MacTablesReducer('l2', { mac: A }, lab, board.set);
     const learn = (key, index) =>

@@ -59,7 +59,7 @@ describe('FrrVty', () => {
     await server.close();
   });
 
-  it('keeps one connection for many queries, and gives the return code', async () => {
+  it('reuses one connection for several queries and returns the return code', async () => {
     server.answer = (socket, command) => {
       socket.write(reply(command === 'show version' ? '8.4.4' : '% Unknown command', command === 'show version' ? 0 : 2));
     }; // prettier-ignore
@@ -69,7 +69,7 @@ describe('FrrVty', () => {
     assert.equal(server.connections, 1);
   });
 
-  it('puts an answer together that comes in pieces, the trailer cut in two', async () => {
+  it('reassembles a response that arrives in chunks, with a split trailer', async () => {
     const pieces = [Buffer.from('{"neigh'), Buffer.from('bors":{}}\0\0'), Buffer.of(0, 0)];
     server.answer = (socket) => {
       const next = (): void => {
@@ -84,7 +84,7 @@ describe('FrrVty', () => {
     });
   });
 
-  it('answers null when the daemon goes away, and connects anew', async () => {
+  it('returns null when the daemon disconnects, and then reconnects', async () => {
     assert.equal(await vty.query('one'), null);
     server.answer = (socket) => {
       socket.write(reply('back'));
@@ -93,13 +93,13 @@ describe('FrrVty', () => {
     assert.equal(server.connections, 2);
   });
 
-  it('answers null when there is no daemon', async () => {
+  it('returns null when no daemon is listening', async () => {
     const nowhere = new FrrVty(() => `${server.path}-missing`);
     assert.equal(await nowhere.query('show version'), null);
     assert.equal(await nowhere.query('show version'), null);
   });
 
-  it('takes one query at a time, and lets go when it is closed', async () => {
+  it('rejects a concurrent query, and resolves the pending query on close', async () => {
     server.answer = () => undefined;
     const asked = vty.query('show version');
     await assert.rejects(async () => vty.query('again'), /already in progress/);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { splitObjects } from '../../../../src/observe/ask/json-objects.ts';
 
-describe('splitObjects', () => {
-  it('finds the same objects wherever the stream is cut, braces and quotes in strings or not', () => {
+describe('splitJsonObjects', () => {
+  it('finds the same objects for every split position, including strings with braces and quotes', () => {
     const objects = [{ a: { b: '}"{' } }, { c: '\\', d: '}}' }, {}].map((each) =>
       JSON.stringify(each),
     );

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { listeningPaths, redisPathOf } from '../../../../src/observe/ask/listening-run.ts';
 
-describe('observe/ask/listening-run', () => {
-  it('finds the sockets at which somebody listens', () => {
+describe('listening sockets', () => {
+  it('finds the paths of listening sockets', () => {
     const table = [
       'Num       RefCount Protocol Flags    Type St Inode Path',
       '0000000000000000: 00000002 00000000 00010000 0001 01  4242 /tmp/.s.PGSQL.5433',
@@ -13,7 +13,7 @@ describe('observe/ask/listening-run', () => {
     assert.deepEqual(listeningPaths(table.join('\n')), ['/tmp/.s.PGSQL.5433']);
   });
 
-  it('reads the port of a Redis server in its title, and that of a sentinel', () => {
+  it('reads the port of a Redis server or sentinel from its process title', () => {
     assert.equal(redisPathOf('/usr/bin/redis-server *:6380', 'server').port, 6380);
     assert.equal(redisPathOf('redis-server 0.0.0.0:6380 [cluster]', 'server').port, 6380);
     assert.equal(redisPathOf('redis-server *:26379 [sentinel]', 'server'), null);

@@ -86,7 +86,7 @@ describe('NeighborHistory', () => {
     [isisd, adjacency('-'), adjacency('1m')],
     [bfdd, bfdPeer(0), bfdPeer(60)],
   ]) {
-    it(`finds a flap that ${dialect.daemon} did not log by its uptime, and none in rounding`, () => {
+    it(`detects an unlogged ${dialect.daemon} flap from the uptime, and tolerates rounding`, () => {
       const { table, answer, changes, heard } = follow(dialect, first);
       answer(60_900, later);
       assert.ok(!table.needsAnswer);
@@ -96,27 +96,27 @@ describe('NeighborHistory', () => {
     });
   }
 
-  it('finds a flap that bgpd did not log by its connection', () => {
+  it('detects an unlogged bgpd flap from the changed connection', () => {
     const { answer, changes } = follow(bgpd, established(40_000));
     for (const ms of [1000, 1001]) answer(ms, established(40_001));
     assert.equal(changes(), 'null@1 established@1002');
   });
 
-  it('takes no jump of a skewed clock for a flap', () => {
+  it('does not treat a jump of a skewed clock as a flap', () => {
     const { table, answer, changes } = follow(isisd, adjacency('9s'));
     table.isSkewed = true;
     for (const ms of [9000, 9001]) answer(ms, adjacency('1s'));
     assert.equal(changes(), '');
   });
 
-  it('has missed something when a session that is up comes up', () => {
+  it('reports unknown when a session that is already up comes up', () => {
     const { line, answer, changes } = follow(bfdd, bfdPeer(0));
     line(300, 'state-change: [mhop:no peer:10.0.0.2 vrf:default] init -> up');
     answer(301, bfdPeer(0));
     assert.equal(changes(), 'null@1 up@302');
   });
 
-  it('goes on with the log of a daemon that wakes up', () => {
+  it('continues with the log after a frozen daemon resumes', () => {
     const { table, line, answer, changes, heard } = follow(ospfd, full());
     table.onSilence(1000e6);
     line(9000, nsm('Full', 'Deleted'));
@@ -125,7 +125,7 @@ describe('NeighborHistory', () => {
     assert.deepEqual([heard.detected.length, heard.gaps], [1, 0]);
   });
 
-  it('does not date a late answer back to its question', () => {
+  it('does not backdate a late response to the time of its query', () => {
     const { table, changes } = follow(ospfd, full());
     table.onAsked(1000e6);
     table.onSilence(1000e6);
@@ -133,7 +133,7 @@ describe('NeighborHistory', () => {
     assert.equal(changes(), 'null@1000 full@9000');
   });
 
-  it('blames the end of bgpd for its last sessions, and not for those of its successor', () => {
+  it("attributes session losses to bgpd's shutdown only for the process that shut down", () => {
     const { table, line, answer, heard } = follow(bgpd, established(179));
     line(100, 'Terminating on signal');
     for (const ms of [101, 201]) {
@@ -148,7 +148,7 @@ describe('NeighborHistory', () => {
     );
   });
 
-  it('reads an IS-IS neighbour with a long name', () => {
+  it('parses an IS-IS neighbor with a long name', () => {
     const name = 'frankfurt-core-router-02';
     const rows = isisd.table.parse(adjacency('1s', name) + adjacency('1s'));
     assert.deepEqual(rows.map(isisd.table.nameOf), [
@@ -157,7 +157,7 @@ describe('NeighborHistory', () => {
     ]);
   });
 
-  it('tells a flap that no answer shows', () => {
+  it('reports a logged flap that no response shows', () => {
     const { line, answer, changes } = follow(ospfd, full());
     line(100, nsm('Full', 'ExStart'));
     line(102, nsm('Exchange', 'Full'));
@@ -165,7 +165,7 @@ describe('NeighborHistory', () => {
     assert.equal(changes(), 'exstart@100 full@102');
   });
 
-  it('waits for a line that comes just after the answer', () => {
+  it('waits for a log line that arrives just after the response', () => {
     const { table, line, answer, changes } = follow(ospfd, full());
     answer(100, '{}');
     assert.ok(table.needsAnswer);
@@ -174,7 +174,7 @@ describe('NeighborHistory', () => {
     assert.equal(changes(), 'empty@99');
   });
 
-  it('knows nothing since the last answer when no known line explains a change', () => {
+  it('reports unknown since the last response when no known log line explains a change', () => {
     const { line, answer, changes } = follow(ospfd, full());
     answer(1000, full());
     line(1500, 'neighbor 2.2.2.2 is gone, in the words of a later release');
@@ -183,14 +183,14 @@ describe('NeighborHistory', () => {
     assert.equal(changes(), 'null@1000 empty@2002');
   });
 
-  it('dates a change by the poll where there is no log', () => {
+  it('uses the poll time for a change when there is no log', () => {
     const { table, answer, changes } = follow(ospfd, full());
     table.isLogged = false;
     answer(1000, '{}');
     assert.equal(changes(), 'empty@1000');
   });
 
-  it('bridges lost lines only if the neighbour was up all the while', () => {
+  it('recovers from lost log lines only if the neighbor stayed up', () => {
     for (const [uptimeMs, expected] of [
       [60_000, ''],
       [50, 'null@100 full@501'],
@@ -202,14 +202,14 @@ describe('NeighborHistory', () => {
     }
   });
 
-  it('keeps the last words of a daemon that dies', () => {
+  it('keeps the last log lines of a daemon that exits', () => {
     const { table, line, changes } = follow(ospfd, full());
     line(100, nsm('Full', 'Init'));
     table.onDown(150e6);
     assert.equal(changes(), 'init@100 down@150');
   });
 
-  it('knows nothing of an answer that it cannot read, nor between lines that name no neighbour', () => {
+  it('reports unknown for an unparsable response, and between log lines that name no neighbor', () => {
     const up = adjacency('1m5s');
     const { line, answer, changes } = follow(isisd, up);
     line(100, 'ISIS-Adj (a): Adjacency state change 2->3: holding time expired');
@@ -219,7 +219,7 @@ describe('NeighborHistory', () => {
     assert.equal(changes(), 'null@100 up@401 null@1000');
   });
 
-  it('follows the further of two BGP connections, though the table shows the other', () => {
+  it('tracks the more advanced of two BGP connections, although the table shows the other', () => {
     const peer = (bgpState) => JSON.stringify({ default: { eth1: { bgpState } } });
     const { line, answer, changes } = follow(bgpd, peer('Active'));
     line(100, 'eth1 fd 9 went from Idle to Active');
@@ -233,20 +233,20 @@ describe('NeighborHistory', () => {
   });
 });
 
-describe('isKnownRelease', () => {
-  it('trusts 8.4 to 10.3', () => {
+describe('isSupportedFrrVersion', () => {
+  it('accepts 8.4 to 10.3', () => {
     const releases = ['?', '7.5', '8.3', '8.4', '9.1', '10.3', '10.10', '11.0'];
     assert.deepEqual(releases.filter(isKnownRelease), ['8.4', '9.1', '10.3']);
   });
 });
 
-describe('NeighborHistory with answers that it does not understand', () => {
+describe('NeighborHistory with unsupported responses', () => {
   const bgp = (...states) =>
     JSON.stringify(
       Object.fromEntries(states.map((bgpState, i) => [`vrf${i}`, { '10.0.0.2': { bgpState } }])),
     );
 
-  it('is unknown until the next valid answer, and names the state or the command', () => {
+  it('is unknown until the next valid response, and names the state or the command', () => {
     const { answer, changes, unsupported } = follow(bgpd, bgp('Idle'));
     answer(1000, bgp('Draining'));
     answer(2000, '% Unknown command');
@@ -267,7 +267,7 @@ describe('NeighborHistory with answers that it does not understand', () => {
     assert.deepEqual(heard.detected, ['session with 10.0.0.2 went down']);
   });
 
-  it('dates the change of an OSPF neighbour in a VRF by its log line', () => {
+  it('dates the change of an OSPF neighbor in a VRF by its log line', () => {
     const { answer, line, changes } = follow(ospfd, full().replace('default', 'red'));
     line(500, nsm('Full', 'Deleted').replace('default', 'red'));
     answer(501, '{}');

@@ -11,10 +11,10 @@ const etcd = (name: string, ...members: string[]) =>
     ETCD_INITIAL_CLUSTER: members.map((m) => `${m}=http://${m}:2380`).join(),
   });
 
-describe('observe/ask/one-cluster', () => {
+describe('cluster membership', () => {
   const params = { poll: S };
 
-  it('refuses to take the databases of two daemons for one cluster', () => {
+  it('rejects nodes that run different daemons', () => {
     const two = labOf(
       etcd('e1', 'e1', 'e2'),
       etcd('e2', 'e1', 'e2'),
@@ -33,7 +33,7 @@ describe('observe/ask/one-cluster', () => {
     assert.equal(replication.refuse?.({ ...params, nodes: ['cache'] }, servers), undefined);
   });
 
-  it('tells clusters of one daemon apart by the members that they name', () => {
+  it('distinguishes clusters of the same daemon by their configured members', () => {
     const apart = labOf(etcd('a1', 'a1', 'a2'), etcd('a2', 'a1', 'a2'), etcd('b1', 'b1'));
     assert.match(quorum.refuse?.(params, apart)?.message ?? '', /a1, a2 \(etcd\); b1 \(etcd\)/);
     // one that joins later names more of them, and others say it elsewhere
@@ -44,7 +44,7 @@ describe('observe/ask/one-cluster', () => {
     assert.equal(quorum.refuse?.(params, late), undefined);
   });
 
-  it('refuses clusters that were set up alike, in two networks', () => {
+  it('rejects identically configured clusters in two networks', () => {
     const galera = (name: string, own: string) =>
       member(name, 'mariadb', { GALERA_MEMBERS: '10.0.0.1,10.0.0.2', GALERA_ADDRESS: own });
     const two = labOf(
@@ -60,7 +60,7 @@ describe('observe/ask/one-cluster', () => {
     assert.equal(quorum.refuse?.({ ...params, nodes: ['b1', 'b2'] }, two), undefined);
   });
 
-  it('knows by what daemons say whether they are of one cluster', () => {
+  it('detects different clusters from the memberships that daemons report', () => {
     const one = { node: 'r1', marks: ['10.0.0.1', '10.0.0.2'], self: '1' };
     assert.equal(
       differentClusters([one, { node: 'r2', marks: ['10.0.0.2'], self: '2' }]),

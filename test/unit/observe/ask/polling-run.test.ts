@@ -60,8 +60,8 @@ async function asked({ silentFrom, polls, lateAt, isRound = true, several }: Ask
   return { told, because };
 }
 
-describe('observe/ask/polling-run', () => {
-  it('says of a member that gives no answer since when, and why a signal is not known', async () => {
+describe('startPolling', () => {
+  it('reports since when a member has not responded, and explains the unknown signal', async () => {
     const { told, because } = await asked({ silentFrom: 3, polls: 7 });
     assert.deepEqual(told.slice(0, 4), [
       'round of 1 at 1',
@@ -72,23 +72,23 @@ describe('observe/ask/polling-run', () => {
     assert.deepEqual(because, ['b does not respond']);
   });
 
-  it('knows at the end of a run that an answer is overdue', async () => {
+  it('reports an overdue response at the end of a run', async () => {
     const { told } = await asked({ silentFrom: 3, polls: 4 });
     assert.deepEqual(told.slice(2), ['b silent since 3, told at 5', 'round of 3 at 5']);
   });
 
-  it('does not take an answer that is on its way for none', async () => {
+  it('does not treat a pending response as missing', async () => {
     assert.deepEqual((await asked({ silentFrom: 3, polls: 3 })).told.length, 2);
   });
 
-  it('says once that those who are asked do not belong together', async () => {
+  it('warns once that the polled daemons do not belong together', async () => {
     const several = 'a and b are different clusters';
     const { told, because } = await asked({ silentFrom: 9, polls: 2, several });
     assert.deepEqual(told, ['round of 1 at 1', `1: db: ${several}`, 'round of 2 at 2']);
     assert.deepEqual(because, [several]);
   });
 
-  it('asks each for itself where there are no rounds, and takes an answer that comes late', async () => {
+  it('polls each daemon independently without rounds, and accepts a late response', async () => {
     const { told } = await asked({ silentFrom: 2, lateAt: 6, polls: 7, isRound: false });
     assert.deepEqual(told, [
       ...['a at 1', 'b at 1', 'a at 2', 'a at 3', 'a at 4'],

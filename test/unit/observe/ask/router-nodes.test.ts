@@ -6,7 +6,7 @@ import { birdOspf } from '../../../../src/observe/ospf/bird-ospf.ts';
 import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
 import { lab, node } from '../two-site-lab.ts';
 
-describe('routerNodes', () => {
+describe('getRouterNodes', () => {
   it('includes nodes that bind the configuration directory or add the package', () => {
     const binding = (target) => ({ ...node(target, 'linux'), binds: [{ target }] });
     const adding = (name) => ({ ...node(name, 'linux'), packages: [name] });
@@ -23,7 +23,7 @@ describe('routerNodes', () => {
   });
 });
 
-describe('routing daemons that are not followed', () => {
+describe('unobserved routing daemons', () => {
   it('are found by their sockets', () => {
     assert.equal(findSpeaker(['/run/frr/ospfd-1.vty'], ospfd), 'ospfd (/run/frr/ospfd-1.vty)');
     assert.match(findSpeaker(['/run/frr/blue/ospf6d.vty'], ospf6d), /^ospf6d/);
@@ -32,7 +32,7 @@ describe('routing daemons that are not followed', () => {
     assert.equal(findSpeaker(['/run/bird/bird.ctl', '/run/frr/ospfd.vty'], isisd), undefined);
   });
 
-  it('include an OSPFv3 instance of BIRD that carries IPv4', () => {
+  it('include a BIRD OSPFv3 instance that carries IPv4', () => {
     const table = (address) => () =>
       `core:\n0.0.0.2\t  1\tFull/PtP  \t3.512\teth1       ${address}\n`;
     assert.match(birdOspf(3).hiddenIn(table('fe80::2')), /RFC 5838/);

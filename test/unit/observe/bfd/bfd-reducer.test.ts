@@ -21,7 +21,7 @@ describe('BfdReducer', () => {
     reducer.onAnswer('r2', [session('10.0.12.1')], S);
   });
 
-  it('counts a session while both ends have it, and flaps from ready on', () => {
+  it('counts a session while both ends have it, and resets flaps when the lab is ready', () => {
     assert.deepEqual(whole(), [2, true]);
     reducer.onAnswer('r2', [session('10.0.12.1', { state: 'down' })], 2 * S);
     assert.deepEqual(whole(), [1, false]);
@@ -29,14 +29,14 @@ describe('BfdReducer', () => {
     assert.deepEqual(board.history('fast.flaps["r2","r1"]'), [[0, 1], [1, 2], [0, 3]]); // prettier-ignore
   });
 
-  it('takes back what was true while a router was silent, and keeps what was false', () => {
+  it('retracts true values while a router was unresponsive, and keeps false values', () => {
     reducer.onAnswer('r2', [session('10.0.12.1', { state: 'down' })], 4 * S);
     reducer.onAnswer('r1', null, 5 * S, 2 * S);
     assert.deepEqual(board.history('fast.up').slice(-2), [[null, 2], [false, 4]]); // prettier-ignore
     assert.deepEqual(board.history('fast.sessions').at(-1), [null, 2]);
   });
 
-  it('knows the flaps after silence, but not after a gap', () => {
+  it('keeps the flap count after an unresponsive period, but not after a gap', () => {
     const flapsAfter = (seconds) => {
       reducer.onAnswer('r2', null, seconds * S);
       reducer.onAnswer('r2', [session('10.0.12.1')], (seconds + 1) * S);
@@ -52,13 +52,13 @@ describe('BfdReducer', () => {
     [[session('10.0.12.1', { state: 'admin-down' })], 'admin-down'],
     [[], null],
   ]) {
-    it(`has the diagnostic ${expected} where the daemon gives none`, () => {
+    it(`reports the diagnostic ${expected} when the daemon gives none`, () => {
       reducer.onAnswer('r2', answer, 2 * S);
       assert.equal(board.get('fast.diagnostic["r2","r1"]'), expected);
     });
   }
 
-  it('misses a session that its daemon has removed, until another takes its place', () => {
+  it('counts a removed session as missing until another replaces it', () => {
     reducer.onAnswer('r1', [session('10.0.12.2')], 2 * S);
     assert.deepEqual(whole(), [1, false]);
     const successor = session('10.0.9.9', { name: 'on eth3', target: '10.0.9.9' });
@@ -68,7 +68,7 @@ describe('BfdReducer', () => {
 });
 
 describe('BfdReducer with parallel links to one address', () => {
-  it('misses the session of one link while the other stays up', () => {
+  it('counts the session on one link as missing while the other stays up', () => {
     const params = { nodes: ['r1'], poll: S };
     const board = new Board(bfd.signals('fast', params, lab));
     const reducer = new BfdReducer('fast', params, lab, board.set);

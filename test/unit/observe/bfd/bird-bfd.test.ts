@@ -4,7 +4,7 @@ import { birdBfd } from '../../../../src/observe/bfd/bird-bfd.ts';
 const upSince = (since) =>
   `bfd1:\nfd00:12::2                eth1       Up         ${since}    0.300    0.900\n`;
 
-describe('BFD sessions of BIRD', () => {
+describe('BIRD BFD sessions', () => {
   it('are unknown if a row has an unknown state or format', () => {
     const answer = upSince('22:13:20.999');
     assert.throws(() => birdBfd.table.parse(answer.replace('Up', 'Drained')), /state 'Drained'/);
@@ -14,7 +14,7 @@ describe('BFD sessions of BIRD', () => {
     );
   });
 
-  it('have flapped between two answers where their time has moved by more than its jitter', () => {
+  it('have flapped if their start time changed by more than the jitter between two responses', () => {
     const hasFlapped = (a, b) => birdBfd.unlogged.hasFlapped(upSince(a), upSince(b));
     assert.equal(hasFlapped('22:13:20.999', '22:13:21.000'), false);
     assert.equal(hasFlapped('22:13:20.806', '22:13:22.100'), true);

@@ -32,7 +32,7 @@ function start(nodes?: readonly string[]) {
 }
 
 describe('parseBgpSessions', () => {
-  it('has no sessions where no BGP is configured, and nothing of another answer', () => {
+  it('returns no sessions without BGP, and undefined for another format', () => {
     assert.deepEqual(parseBgpSessions('{\n}\n'), []);
     assert.equal(parseBgpSessions('% Unknown command'), undefined);
     assert.equal(parseBgpSessions('{"default":{"10.0.12.2":{"state":"Idle"}}}'), undefined);
@@ -52,7 +52,7 @@ describe('BgpReducer', () => {
     assert.equal(board.get('core.established'), true);
   });
 
-  it('takes no connection that one end has lost for the next one between them', () => {
+  it('does not match a lost connection with the next connection between the same routers', () => {
     const { board, core } = start();
     core.onAnswer('r1', R1, 1 * S);
     const next = ['Established', '10.0.12.2', 40000, '10.0.12.1', 179] as const;
@@ -61,7 +61,7 @@ describe('BgpReducer', () => {
     assert.equal(board.get('core.established'), false);
   });
 
-  it('misses the sessions of a daemon that is dead or starts', () => {
+  it('counts the sessions of a dead or starting daemon as missing', () => {
     const { board, core } = start(['r1', 'r2']);
     const outside = answer({ '10.0.9.9': ['Established', '10.0.9.1', 179, '10.0.9.9', 41000] });
     core.onAnswer('r1', R1, 1 * S);
@@ -78,7 +78,7 @@ describe('BgpReducer', () => {
     }
   });
 
-  it('knows nothing of a silent daemon, since it was asked', () => {
+  it('reports unknown for an unresponsive daemon from the time of the query', () => {
     const { board, core } = start();
     core.onAnswer('r1', R1, 1 * S);
     core.onAnswer('r2', R2, 1 * S);
@@ -88,7 +88,7 @@ describe('BgpReducer', () => {
     assert.equal(board.get('core.state["r1","r2"]'), 'established');
   });
 
-  it("counts the flaps of a gap by the daemon's counter", () => {
+  it("counts the flaps during a gap from the daemon's counter", () => {
     const { board, core } = start();
     core.onAnswer('r1', R1, 1 * S);
     core.onGap('r1');
@@ -100,7 +100,7 @@ describe('BgpReducer', () => {
     assert.equal(board.get('core.flaps["r1","r2"]'), 2);
   });
 
-  it('finds the neighbour at the far end of an interface, and the nearer one of two', () => {
+  it('resolves an interface to its remote node, and a duplicate address to the adjacent node', () => {
     const { board, core } = start();
     core.onAnswer('r1', answer({ eth2: ['Idle'] }), 1 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'idle');
@@ -111,7 +111,7 @@ describe('BgpReducer', () => {
   });
 });
 
-describe('BgpReducer with dynamic neighbours', () => {
+describe('BgpReducer with dynamic neighbors', () => {
   const spoke = (host: string) => ({
     bgpState: 'Established',
     hostForeign: host,
@@ -122,7 +122,7 @@ describe('BgpReducer with dynamic neighbours', () => {
       JSON.stringify({ default: Object.fromEntries(hosts.map((host) => [host, spoke(host)])) }),
     );
 
-  it('is not established while a deleted neighbour is gone, through a restart of the daemon', () => {
+  it('is not established while a dynamic neighbor is missing, even across a daemon restart', () => {
     const { board, core } = start(['r1']);
     const tables = [
       table('10.0.9.1', '10.0.9.2'),
@@ -135,7 +135,7 @@ describe('BgpReducer with dynamic neighbours', () => {
     assert.deepEqual(board.history('core.established'), [[true, 0], [false, 1], [true, 4]]); // prettier-ignore
   });
 
-  it('does not know the flaps of a gap, because the counter is deleted with the neighbour', () => {
+  it('reports unknown flaps after a gap, because the counter is deleted with the neighbor', () => {
     const { board, core } = start();
     core.onAnswer('r1', table('10.0.12.2'), S);
     core.onGap('r1');
@@ -144,7 +144,7 @@ describe('BgpReducer with dynamic neighbours', () => {
   });
 });
 
-describe('BgpReducer with an address that two nodes have', () => {
+describe('BgpReducer with the same address on two nodes', () => {
   const inVrf = (vrf: string) =>
     parseBgpSessions(JSON.stringify({ [vrf]: { '10.0.9.2': { bgpState: 'Established' } } }));
   function startWithTwins() {
@@ -164,7 +164,7 @@ describe('BgpReducer with an address that two nodes have', () => {
     assert.deepEqual(board.history('core.state["r1","r2"]'), [['none', 1], ['established', 2]]); // prettier-ignore
   });
 
-  it('is unknown if nothing tells the two apart, and names both', () => {
+  it('is unknown if nothing distinguishes the two nodes, and names both', () => {
     const { board, core, reasons } = startWithTwins();
     core.onAnswer('r1', inVrf('default'), S);
     const values = ['state["r1","r2"]', 'sessions', 'established'].map((name) =>
@@ -175,8 +175,8 @@ describe('BgpReducer with an address that two nodes have', () => {
   });
 });
 
-describe('the observer bgp', () => {
-  it('does not know its totals once a router turns out not to be observed', () => {
+describe('bgp observer', () => {
+  it('reports unknown totals once an unobserved router is found', () => {
     const { board, core } = start();
     core.onAnswer('r1', R1, S);
     core.onAnswer('r2', R2, S);
@@ -195,7 +195,7 @@ describe('the observer bgp', () => {
   });
 });
 
-describe('the prefix of a bgp observer', () => {
+describe('bgp observer prefix', () => {
   it('is rejected if it has host bits', () => {
     const refuse = (prefix) => bgp.refuse({ prefix, poll: S }, lab);
     assert.deepEqual(refuse('10.5.0.1/24'), {

@@ -4,8 +4,8 @@ import { birdBgp } from '../../../../src/observe/bgp/bird-bgp.ts';
 const instance = (name, state, neighbor) =>
   `${name}    BGP        ---        start  22:13:20.080\n  BGP state:          ${state}\n    Neighbor ${neighbor}\n`;
 
-describe('BGP sessions of BIRD', () => {
-  it('are dynamic if their neighbour is in a range that BIRD listens for', () => {
+describe('BIRD BGP sessions', () => {
+  it('are dynamic if their neighbor is in a range that BIRD listens for', () => {
     const answer = [
       instance('listener', 'Passive', 'range:   fe80::/64'),
       instance('dynbgp1', 'Active', 'address: fe80::2%eth1'),
@@ -20,7 +20,7 @@ describe('BGP sessions of BIRD', () => {
     );
   });
 
-  it('are unknown if an instance has an unknown state or no neighbour', () => {
+  it('are unknown if an instance has an unknown state or no neighbor', () => {
     const parse =
       (...fields) =>
       () =>

@@ -48,7 +48,7 @@ function read(routes, { vrf = undefined, protocols = session('Established') } = 
 }
 
 describe('BirdRouteReader', () => {
-  it('counts the paths whose next hop is reached, and names the sender of the best', async () => {
+  it('counts the paths with a reachable next hop, and names the sender of the best path', async () => {
     const best = route(
       '  unicast [a 12:00:00.000 from 10.9.9.9] * (100/10) [AS3i]',
       'BGP',
@@ -64,7 +64,7 @@ describe('BirdRouteReader', () => {
     assert.deepEqual(found.best, { neighbor: { address: '10.9.9.9' }, asPathLength: 2 });
   });
 
-  it('does not guess the best of several paths that a route of OSPF hides', async () => {
+  it('does not guess the best of several paths when an OSPF route hides it', async () => {
     assert.equal((await read(answer(ospf))).paths, 0);
     assert.equal((await read(answer(ospf, second))).best.neighbor.address, '10.0.0.2');
     await assert.rejects(read(answer(ospf, second, second)), /hides its best BGP path/);
@@ -92,7 +92,7 @@ describe('BirdRouteReader', () => {
     assert.equal(await stale(BIRD_3.replace('(100)', '(100s)'), session('Established')), 1);
   });
 
-  it('finds the table of a VRF, and asks for the VRF if the prefix is only there', async () => {
+  it('finds the table of a VRF, and requires `vrf` if the prefix is only in that table', async () => {
     const routes = table('t_green', second);
     for (const vrf of ['green', 't_green']) assert.equal((await read(routes, { vrf })).paths, 1);
     assert.equal((await read(routes, { vrf: 'default' })).paths, 0);

@@ -44,7 +44,7 @@ describe('FrrRouteReader', () => {
     assert.deepEqual([found.paths, found.stalePaths], [3, 2]);
   });
 
-  it('does not take the stale path of an unnumbered neighbour for its own', async () => {
+  it('does not treat the stale path of an unnumbered neighbor as local', async () => {
     for (const peerId of ['0.0.0.0', '(unspec)']) {
       const path = { ...LEARNED, stale: true, peer: { peerId, interface: 'eth1' } };
       const { neighbor } = (await reader()({ default: [path] })).best;
@@ -82,7 +82,7 @@ describe('FrrRouteReader', () => {
     assert.equal((await read(orphan)).best.neighbor.address, '10.0.9.9');
   });
 
-  it('asks for the VRF if the prefix has only ever been in another one', async () => {
+  it('requires `vrf` if the prefix has only ever been in another VRF', async () => {
     const onlyRed = { default: [], red: [LEARNED] };
     const read = reader();
     await assert.rejects(read(onlyRed), /only in the VRF 'red'/);
@@ -92,7 +92,7 @@ describe('FrrRouteReader', () => {
     await assert.rejects(reader('rde')(onlyRed), /no BGP instance in the VRF 'rde'/);
   });
 
-  it('does not take an unknown answer for an empty table', async () => {
+  it('does not treat an unknown response as an empty table', async () => {
     const { query } = new FrrRouteReader({ prefix: PREFIX, vrf: undefined });
     const ask = async (command) =>
       command.includes('vrfs') ? '{"vrfs":{"default":{}}}' : '{"routes":[]}';

@@ -18,7 +18,7 @@ const SESSION = {
 };
 
 describe('conntrack', () => {
-  it('refuses a pair that is none, and a lab without firewalls', () => {
+  it('rejects an invalid pair, and a lab without firewalls', () => {
     for (const pair of [['fw-a'], ['fw-a', 'fw-a'], ['fw-a', 'fw-b', 'r1']]) {
       assert.match(conntrack.refuse({ pair }, lab).message, /is not a valid pair/);
     }
@@ -39,7 +39,7 @@ describe('ConntrackReducer', () => {
     for (const node of params.pair) reducer.onKnown(node, 0);
   });
 
-  it('has a lag that grows at each poll until the copy comes', () => {
+  it('increases the lag at each poll until the session is synchronized', () => {
     tell(1, 'fw-a');
     reducer.onKnown('fw-a', 2 * S);
     tell(2.5, 'fw-b');
@@ -47,7 +47,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(board.history('ct.missing').slice(-2), [[1, 1], [0, 2.5]]); // prettier-ignore
   });
 
-  it('misses a session that was flushed, and none that has ended', () => {
+  it('counts a flushed session as missing, but not an ended session', () => {
     for (const node of params.pair) tell(1, node);
     tell(2, 'fw-a', { present: false });
     assert.deepEqual(seen('missing'), [1]);
@@ -56,7 +56,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(seen('missing'), [0]);
   });
 
-  it('does not take what is left of an earlier connection for a copy', () => {
+  it('does not treat the leftover of an earlier connection as a synchronized session', () => {
     for (const node of params.pair) tell(1, node, { tcpState: FIN_WAIT });
     tell(2, 'fw-a', { tcpState: SYN_SENT, isByPacket: true });
     tell(2, 'fw-a');
@@ -64,7 +64,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(seen('missing'), [1]);
   });
 
-  it('leaves out connections to a prefix while a firewall has a local route for it', () => {
+  it('ignores connections to a prefix while a firewall has a local route for it', () => {
     reducer.onLocalRoutes('fw-b', ['fd00::/64', '10.0.2.0/24']);
     tell(1, 'fw-a');
     assert.deepEqual(seen('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
@@ -73,13 +73,13 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(seen('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [2, 1, 1]);
   });
 
-  it("leaves out the firewalls' own connections", () => {
+  it("ignores the firewalls' own connections", () => {
     reducer.onAddress(addressSeen(0, 'fw-b:eth1', `${SESSION.server}/24`));
     tell(1, 'fw-a');
     assert.deepEqual(seen('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
   });
 
-  it('counts a survivor once, when it has been answered through the other one', () => {
+  it('counts a surviving session once, when a reply has passed the other firewall', () => {
     tell(1, 'fw-a');
     tell(2, 'fw-a', { packets: [5, 5], present: false });
     leave(2, 'fw-a', ['request', 'answer']);
@@ -91,7 +91,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(board.history('ct.survived').slice(-2), [[0, 0], [1, 4]]); // prettier-ignore
   });
 
-  it('does not count a session whose answers a firewall counts and then drops', () => {
+  it('does not count a session whose replies a firewall counts and then drops', () => {
     tell(1, 'fw-a', { packets: [5, 5] });
     leave(1, 'fw-a', ['request', 'answer']);
     leave(2, 'fw-b', ['request']);
@@ -108,7 +108,7 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(board.history('ct.survived').slice(-3), [[0, 0], [null, 2], [1, 3]]); // prettier-ignore
   });
 
-  it('takes no reset for an answer', () => {
+  it('does not treat a reset as a reply', () => {
     tell(1, 'fw-a', { packets: [5, 5] });
     leave(1, 'fw-a', ['request', 'answer']);
     leave(2, 'fw-b', ['request'], false);
@@ -116,13 +116,13 @@ describe('ConntrackReducer', () => {
     assert.deepEqual(seen('survived'), [0]);
   });
 
-  it('knows no survivors without packet counters', () => {
+  it('reports unknown survivors without packet counters', () => {
     reducer.onUncounted();
     tell(1, 'fw-a');
     assert.deepEqual(seen('survived', 'missing'), [null, 1]);
   });
 
-  it('knows after lost events what is missing, and not since when', () => {
+  it('reports missing sessions but an unknown lag after lost events', () => {
     reducer.onLost('fw-a', S);
     tell(2, 'fw-a');
     assert.deepEqual(seen('entries["fw-a"]', 'missing', 'lag'), [null, null, null]);

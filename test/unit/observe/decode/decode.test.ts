@@ -72,7 +72,7 @@ function tagged(hex: string, ...types: readonly string[]): string {
 }
 
 describe('decodeFrame', () => {
-  it('keeps where and when the frame was seen', () => {
+  it('keeps the time and location of the capture', () => {
     const frame = decode(VRRP2);
     assert.deepEqual(
       { ...frame, body: undefined },
@@ -88,7 +88,7 @@ describe('decodeFrame', () => {
     );
   });
 
-  it('reads a configuration BPDU of a Linux bridge', () => {
+  it('decodes a configuration BPDU from a Linux bridge', () => {
     assert.deepEqual(decode(CONFIG)?.body, {
       protocol: 'bpdu',
       bpduType: 'config',
@@ -105,7 +105,7 @@ describe('decodeFrame', () => {
     });
   });
 
-  it('reads the topology change flags, and the notification that has no fields', () => {
+  it('decodes the topology change flags, and a notification without fields', () => {
     const body = decode(CONFIG_TC_ACK)?.body;
     assert.ok(body?.protocol === 'bpdu');
     assert.equal(body.topologyChange, true);
@@ -116,7 +116,7 @@ describe('decodeFrame', () => {
     assert.equal(tcn.bridgeId, '');
   });
 
-  it('reads a rapid BPDU: the configuration fields with type 2 (made from a captured one, 802.1D-2004 9.3.3)', () => {
+  it('decodes an RST BPDU (802.1D-2004 9.3.3)', () => {
     // version and type 2, one more byte (version 1 length), LLC length 0x27
     const rapid = `${CONFIG.slice(0, 24)}0027${CONFIG.slice(28, 38)}0202${CONFIG.slice(42)}00`;
     const body = decode(rapid)?.body;
@@ -125,7 +125,7 @@ describe('decodeFrame', () => {
     assert.equal(body.rootId, '8000.aac1ab0000b0');
   });
 
-  it('reads VRRP version 2 (whole seconds) and 3 (hundredths)', () => {
+  it('decodes VRRP version 2 (seconds) and version 3 (centiseconds)', () => {
     assert.deepEqual(decode(VRRP2)?.body, {
       protocol: 'vrrp',
       version: 2,
@@ -148,7 +148,7 @@ describe('decodeFrame', () => {
     });
   });
 
-  it('reads VRRP over IPv6', () => {
+  it('decodes VRRP over IPv6', () => {
     assert.deepEqual(decode(VRRP6)?.body, {
       protocol: 'vrrp',
       version: 3,
@@ -161,7 +161,7 @@ describe('decodeFrame', () => {
     });
   });
 
-  it('takes every checksum that keepalived makes, and what follows an advert is not in it', () => {
+  it('accepts every checksum variant of keepalived, and excludes the trailer from the checksum', () => {
     // auth_hmac: the length of the IP packet grows by 28, and its header checksum shrinks by that
     const trailer = Buffer.from(VRRP3, 'hex');
     trailer.writeUInt16BE(trailer.readUInt16BE(16) + 28, 16);
@@ -174,7 +174,7 @@ describe('decodeFrame', () => {
     assert.deepEqual(vrids, [61, 62, 63, 64, 53]);
   });
 
-  it('reads OSPFv3 hellos', () => {
+  it('decodes OSPFv3 hellos', () => {
     assert.deepEqual(decode(HELLO6)?.body, {
       protocol: 'ospf',
       version: 3,
@@ -187,7 +187,7 @@ describe('decodeFrame', () => {
     });
   });
 
-  it('reads of a multiple spanning tree the bridge itself, and the way to the root through its region', () => {
+  it('decodes the real sender of an MSTP BPDU, and the root path cost through its region', () => {
     const head = `0180c20000006e7a391af6f80069424203${'0000030200'}8000aac1ab0000b0000000058000aac1ab0000b1`;
     const times = '80040000140002000400';
     const region = `000040${'00'.repeat(51)}000000078000aac1ab0000b214`;
@@ -197,7 +197,7 @@ describe('decodeFrame', () => {
     assert.equal(body.bridgeId, '8000.aac1ab0000b2');
   });
 
-  it('reads OSPF hellos with their neighbours, and the other packet types', () => {
+  it('decodes OSPF hellos with their neighbors, and the other packet types', () => {
     assert.deepEqual(decode(HELLO)?.body, {
       protocol: 'ospf',
       version: 2,
@@ -220,7 +220,7 @@ describe('decodeFrame', () => {
     assert.deepEqual(types, ['database-description', 'link-state-update', 'link-state-ack']);
   });
 
-  it('tells ARP requests, replies and gratuitous ones apart', () => {
+  it('distinguishes ARP requests, replies and gratuitous ARP', () => {
     assert.deepEqual(decode(ARP_REPLY)?.body, {
       protocol: 'arp',
       operation: 'reply',
@@ -235,7 +235,7 @@ describe('decodeFrame', () => {
     assert.deepEqual(operations, ['request', 'gratuitous']);
   });
 
-  it('reads frames in VLANs, and says which; a tag that only says a priority is none', () => {
+  it('decodes tagged frames and reports their VLANs, ignoring priority-only tags', () => {
     for (const hex of [VRRP2, VRRP6, HELLO, ARP_REPLY, CONFIG]) {
       const [one, two] = [decode(tagged(hex, '8100')), decode(tagged(hex, '88a8', '8100'))];
       for (const frame of [one, two]) assert.deepEqual(frame?.body, decode(hex)?.body);
@@ -249,7 +249,7 @@ describe('decodeFrame', () => {
     for (const hex of ALL) assert.deepEqual(decode(`${hex}${'00'.repeat(40)}`), decode(hex));
   });
 
-  it('refuses a corrupted IP, VRRP or OSPF packet, as its receiver would', () => {
+  it('rejects a corrupted IP, VRRP or OSPF packet, as its receiver would', () => {
     for (const hex of [VRRP2, VRRP3, VRRP6, HELLO, DATABASE_DESCRIPTION, UPDATE, LINK_STATE_ACK]) {
       const end = hex.startsWith('0100') && hex === VRRP2 ? 46 : hex.length / 2;
       // IPv6 has no checksum of its header: from the addresses on
@@ -264,14 +264,14 @@ describe('decodeFrame', () => {
     }
   });
 
-  it('takes what the capture has of a long packet', () => {
+  it('decodes a packet that the capture has truncated', () => {
     const bytes = Buffer.from(UPDATE, 'hex').subarray(0, 70);
     const body = decodeFrame(captured(bytes))?.body;
     assert.ok(body?.protocol === 'ospf');
     assert.equal(body.packetType, 'link-state-update');
   });
 
-  it('gives undefined for other traffic', () => {
+  it('returns undefined for other traffic', () => {
     // the VRRP packet with protocol UDP (and its header checksum put right: 112 - 17 = 95 more)
     const bytes = Buffer.from(VRRP2, 'hex');
     bytes[23] = 17;
@@ -279,7 +279,7 @@ describe('decodeFrame', () => {
     assert.equal(decodeFrame(captured(bytes)), undefined);
   });
 
-  it('never throws, and gives undefined for noise', () => {
+  it('never throws on random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 256 }), (bytes) => {
         decodeFrame(captured(bytes));
@@ -288,7 +288,7 @@ describe('decodeFrame', () => {
     );
   });
 
-  it('never throws on real frames that are cut or changed anywhere', () => {
+  it('never throws on truncated or modified real frames', () => {
     const mutation = fc.record({
       hex: fc.constantFrom(...ALL),
       keep: fc.nat({ max: 120 }),
@@ -306,8 +306,8 @@ describe('decodeFrame', () => {
   });
 });
 
-describe('frameSummary', () => {
-  it('says in one line what a person wants to know', () => {
+describe('summarizeFrame', () => {
+  it('summarizes each frame type in one line', () => {
     assert.deepEqual(ALL.map(summary), [
       'STP root 8000.aac1ab0000b0 cost 0 from 8000.aac1ab0000b0 port 8004',
       'STP root 8000.aac1ab0000b0 cost 0 from 8000.aac1ab0000b0 port 8004 TC TCA',

@@ -9,7 +9,7 @@ function start(params: LinkParams): { board: Board; reducer: LinkReducer } {
 }
 
 describe('LinkReducer', () => {
-  it('has a link up when both ends are up with carrier', () => {
+  it('reports a link as up when both ends are up and have carrier', () => {
     const { board, reducer } = start({ link: 'dci' });
     reducer.onLink(linkSeen(1, 'sw-a:eth1'));
     assert.equal(board.get('l.up'), undefined);
@@ -22,13 +22,13 @@ describe('LinkReducer', () => {
     assert.deepEqual(board.history('l.carrier["sw-b:eth1"]'), [[true, 2], [false, 3], [true, 4]]); // prettier-ignore
   });
 
-  it('has a link down as soon as one end is, whatever the other is', () => {
+  it('reports a link as down as soon as one end is down, even if the other is unknown', () => {
     const { board, reducer } = start({ link: 'sw-a~sw-b' });
     reducer.onLink(linkSeen(1, 'sw-a:eth1', { gone: true }));
     assert.equal(board.get('l.up'), false);
   });
 
-  it('watches every link when none is named', () => {
+  it('observes every link by default', () => {
     const { board, reducer } = start({});
     for (const { a, b } of lab.links) {
       for (const end of [a, b]) reducer.onLink(linkSeen(1, `${end.node}:${end.interface}`));
@@ -40,7 +40,7 @@ describe('LinkReducer', () => {
     assert.equal(board.get('l.up["core"]'), true);
   });
 
-  it('leaves interfaces alone that are no ends of its links', () => {
+  it('ignores interfaces that are not endpoints of its links', () => {
     const { board, reducer } = start({ link: 'dci' });
     reducer.onLink(linkSeen(1, 'sw-a:br0'));
     reducer.onLink(linkSeen(1, 'sw-a:eth2'));

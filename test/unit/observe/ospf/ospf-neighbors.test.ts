@@ -38,7 +38,7 @@ const FRR_10 = `{"neighbors":{"3.3.3.3":[
 const inVrf = (table: string): string => `{"red":${table}}`;
 
 describe('parseOspfNeighbors', () => {
-  it('reads what FRR 8 answers', () => {
+  it('parses the output of FRR 8', () => {
     assert.deepEqual(parseOspfNeighbors(inVrf(FRR_8)), [
       {
         routerId: '2.2.2.2',
@@ -51,7 +51,7 @@ describe('parseOspfNeighbors', () => {
     ]);
   });
 
-  it('reads what FRR 10 answers, several adjacencies with one router included', () => {
+  it('parses the output of FRR 10, including several adjacencies with one router', () => {
     const found = parseOspfNeighbors(inVrf(FRR_10))?.map((n) => [
       n.interface,
       n.localAddress,
@@ -63,13 +63,13 @@ describe('parseOspfNeighbors', () => {
     ]);
   });
 
-  it('reads the oldest shape, with `state` and `address` alone', () => {
+  it('parses the oldest format, which has only `state` and `address`', () => {
     const line = { state: 'Init/DROther', address: '10.0.12.2', ifaceName: 'eth1:10.0.12.1' };
     const found = parseOspfNeighbors(inVrf(JSON.stringify({ neighbors: { '2.2.2.2': [line] } })));
     assert.deepEqual(found?.map((n) => [n.address, n.state]), [['10.0.12.2', 'init']]); // prettier-ignore
   });
 
-  it('has no neighbours where there is no OSPF, and leaves out states that are none', () => {
+  it('returns no neighbors without OSPF, and skips pseudo states', () => {
     assert.deepEqual(parseOspfNeighbors('{}'), []);
     const line = { nbrState: 'Deleted/-', ifaceAddress: '10.0.12.2', ifaceName: 'eth1:10.0.12.1' };
     const text = inVrf(JSON.stringify({ neighbors: { '2.2.2.2': [line] } }));
@@ -80,14 +80,14 @@ describe('parseOspfNeighbors', () => {
     assert.equal(parseOspfNeighbors(`{"default":${FRR_8},"red":${FRR_10}}`)?.length, 3);
   });
 
-  it('rejects an unknown state instead of dropping the neighbour', () => {
+  it('rejects an unknown state instead of dropping the neighbor', () => {
     assert.throws(
       () => parseOspfNeighbors(inVrf(FRR_10.replace('ExStart', 'Resync'))),
       /unknown OSPF state 'Resync'/,
     );
   });
 
-  it('is undefined for what is no answer', () => {
+  it('returns undefined for an invalid response', () => {
     assert.equal(parseOspfNeighbors(inVrf('{"neighbors":{"2.2.2.2":[7]}}')), undefined);
     for (const text of ['', '% Unknown command', '[]', '{"neighbors":3}', '{"neighbors"']) {
       assert.equal(parseOspfNeighbors(text), undefined, text);
@@ -101,7 +101,7 @@ describe('parseOspf6Neighbors', () => {
     "neighbors":[{"neighborId":"2.2.2.2","priority":1,"deadTime":"00:00:03","state":"${state}",
       "ifState":"DR","duration":"00:00:05","interfaceName":"eth1","interfaceState":"BDR"}]}`;
 
-  it('reads the router, our interface and the state', () => {
+  it('reads the router ID, the local interface and the state', () => {
     assert.deepEqual(parseOspf6Neighbors(answer('Full')), [
       {
         routerId: '2.2.2.2',
@@ -123,13 +123,13 @@ describe('parseOspf6Neighbors', () => {
     );
   });
 
-  it('does not take an error or a truncated answer for an empty table', () => {
+  it('does not treat an error or a truncated response as an empty table', () => {
     assert.equal(parseOspf6Neighbors('% Unknown command: show'), undefined);
     assert.equal(parseOspf6Neighbors(`${answer('Full')}{"neighbors":[`), undefined);
     assert.throws(() => parseOspf6Neighbors(answer('Resync')), /unknown OSPFv3 state/);
   });
 
-  it('knows no neighbours of a daemon without OSPFv3, and nothing of another answer', () => {
+  it('returns no neighbors without OSPFv3, and undefined for another format', () => {
     assert.deepEqual(parseOspf6Neighbors('{"neighbors":[]}'), []);
     assert.deepEqual(parseOspf6Neighbors('% OSPFv3 is not running\n'), []);
     assert.equal(parseOspf6Neighbors('{}'), undefined);

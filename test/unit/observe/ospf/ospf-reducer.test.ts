@@ -55,7 +55,7 @@ function hello(routerId: string): FrameBody {
 }
 
 describe('OspfReducer', () => {
-  it('takes a router that speaks from two addresses of one network for one neighbour', () => {
+  it('treats a router with two addresses in one network as one neighbor', () => {
     const { board, core } = start();
     // the shared address of a gateway pair, on an interface above eth2: nobody answers there
     const again = { ...r1Sees('init'), localAddress: '10.0.12.100' };
@@ -66,7 +66,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.full'), false);
   });
 
-  it('says which adjacency is missing, and on what the routers do not agree', () => {
+  it('names the missing adjacency and the mismatched parameters', () => {
     const { core } = start();
     const said = (demands: object, area: string): FrameBody => {
       const body = { ...hello('1.1.1.1'), area, demands } as FrameBody;
@@ -100,7 +100,7 @@ describe('OspfReducer', () => {
     assert.deepEqual(board.history('core.state["r2","r1"]'), [['loading', 1.1], ['full', 2.1]]); // prettier-ignore
   });
 
-  it('is unknown from when a router fell silent until another has lost it', () => {
+  it('is unknown from when a router stops responding until its neighbor loses it', () => {
     const { board, core } = start();
     core.onAnswer('r1', [r1Sees('full')], 1 * S);
     core.onAnswer('r2', [r2Sees('full')], 1 * S);
@@ -120,7 +120,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.full'), false);
   });
 
-  it('counts an adjacency with a router that is not watched by its one end', () => {
+  it('counts an adjacency with an unobserved router from its observed end', () => {
     const { board, core } = start();
     const stranger = { ...r1Sees('full'), routerId: '9.9.9.9', address: '10.0.12.9' };
     core.onAnswer('r1', [stranger], 1 * S);
@@ -129,7 +129,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.state["r1","r2"]'), 'none');
   });
 
-  it('is not full while an adjacency that was there is gone, or only on its way back', () => {
+  it('is not full while an earlier adjacency is missing or still forming again', () => {
     const { board, core } = start();
     for (const state of ['full', 'none', 'init', 'full'] as const) {
       core.onAnswer('r1', state === 'none' ? [] : [r1Sees(state)], 1 * S);
@@ -139,7 +139,7 @@ describe('OspfReducer', () => {
     assert.deepEqual(values, [null, true, false, true]);
   });
 
-  it('accepts 2-Way of two routers that are neither DR nor backup', () => {
+  it('accepts 2-Way between two routers that are neither DR nor BDR', () => {
     const { board, core } = start();
     core.onAnswer('r1', [r1Sees('full'), r1Sees('two-way', 13)], 1 * S);
     core.onAnswer('r2', [r2Sees('full'), r2Sees('two-way', 13)], 1 * S);
@@ -147,7 +147,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.full'), true);
   });
 
-  it('is not full before every end that says hello to another has a Full neighbour', () => {
+  it('is not full until every endpoint that exchanges hellos has a Full neighbor', () => {
     const { board, core } = start();
     core.onFrame(frame(1, ['spare', 'a>b', 'in'], hello('1.1.1.1')));
     core.onFrame(frame(1, ['spare', 'b>a', 'in'], hello('2.2.2.2')));
@@ -159,7 +159,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.full'), true);
   });
 
-  it('does not wait for an end that nobody answers (a stub network)', () => {
+  it('does not wait for an endpoint on a stub network', () => {
     const { board, core } = start();
     core.onFrame(frame(1, ['fw-a~r1', 'b>a', 'in'], hello('1.1.1.1')));
     core.onAnswer('r1', [r1Sees('full')], 2 * S);
@@ -167,7 +167,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.full'), true);
   });
 
-  it('knows nothing while a daemon does not answer', () => {
+  it('is unknown while a daemon does not respond', () => {
     const { board, core } = start();
     core.onAnswer('r1', [r1Sees('full')], 1 * S);
     core.onAnswer('r2', [r2Sees('full')], 1 * S);
@@ -178,7 +178,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.state["r1","r2"]'), 'full');
   });
 
-  it('says whose daemon does not answer, since when, and nothing of adjacencies that it may have', () => {
+  it('names the unresponsive daemon, backdates the unknown value, and lists none of its adjacencies', () => {
     const { board, core } = start();
     core.onAnswer('r1', [r1Sees('full')], 1 * S);
     core.onAnswer('r2', [r2Sees('full')], 1 * S);
@@ -187,7 +187,7 @@ describe('OspfReducer', () => {
     assert.deepEqual(core.missing(), ['the OSPF daemon on r2 does not respond']);
   });
 
-  it('measures the time between hellos as they are delivered', () => {
+  it('measures the time between delivered hellos', () => {
     const { board, core } = start();
     for (const t of [1, 2, 3, 4]) core.onFrame(frame(t, ['core', 'b>a', 'in'], hello('2.2.2.2')));
     for (const t of [1, 4.5]) core.onFrame(frame(t, ['core', 'b>a', 'out'], hello('2.2.2.2')));
@@ -195,7 +195,7 @@ describe('OspfReducer', () => {
     assert.equal(board.get('core.hello-gap["r2","r1"]'), undefined);
   });
 
-  it('does not show the gap before the last hello for as long as no other one comes', () => {
+  it('increases the hello gap while no hello arrives', () => {
     const { board, core } = start();
     for (const t of [1, 2, 3]) {
       for (const stage of ['in', 'out'] as const) {
@@ -208,7 +208,7 @@ describe('OspfReducer', () => {
   });
 });
 
-describe('OspfReducer, in two networks with the same addresses and router ids', () => {
+describe('OspfReducer in two networks with the same addresses and router IDs', () => {
   const two = {
     ...lab,
     nodes: lab.nodes
@@ -219,7 +219,7 @@ describe('OspfReducer, in two networks with the same addresses and router ids', 
   const PAIRS = [['fw-a', 'r1'], ['fw-b', 'r2']] as const; // prettier-ignore
 
   for (const version of [2, 3] as const) {
-    it(`takes no router for another one, version ${version}`, () => {
+    it(`does not confuse the routers in version ${version}`, () => {
       const own: OspfParams = { poll: S, version };
       const board = new Board(ospf.signals('core', own, two));
       const core = new OspfReducer('core', own, two, board.set);
@@ -286,7 +286,7 @@ describe('OspfReducer on VLANs', () => {
     assert.deepEqual(fullIn([10, 20], [10, 20]), [2, true, 'full']);
   });
 
-  it('finds a neighbour behind a switch that changes the tag', () => {
+  it('finds a neighbor behind a switch that changes the tag', () => {
     assert.deepEqual(onVlans([10, 30])([10], [30]), [1, true, 'full']);
   });
 });

@@ -30,12 +30,12 @@ ${members.map((id) => `${String(id).padStart(10)}          1    A,V,NMW node-${S
          0          1            Qdevice
 `;
 
-describe('what corosync-quorumtool tells', () => {
+describe('corosync status parsing', () => {
   const read = (reader: QuorumtoolReader, text: string): void => {
     for (const line of text.split('\n')) reader.read(line);
   };
 
-  it('is a member with its membership, once the block is whole', () => {
+  it('returns the member and its membership once the block is complete', () => {
     const reader = new QuorumtoolReader();
     const text = block('1.1f', 'Yes', [1, 2]);
     const row = text.indexOf('         2 ');
@@ -49,7 +49,7 @@ describe('what corosync-quorumtool tells', () => {
     assert.deepEqual(reader.seen, { id: '2', leader: null, term: 13, view: own });
   });
 
-  it('writes the lowest member in hexadecimal digits in the name of a ring, and nowhere else', () => {
+  it('parses member IDs as hexadecimal only in the ring ID', () => {
     const reader = new QuorumtoolReader();
     read(reader, block('a.1f', 'Yes', [10, 16]));
     assert.equal(reader.seen?.leader, '10');
@@ -58,14 +58,14 @@ describe('what corosync-quorumtool tells', () => {
     assert.deepEqual(reader.seen.view?.members, ['16']);
   });
 
-  it('is nothing where it cannot be understood', () => {
+  it('returns null for unparsable output', () => {
     const reader = new QuorumtoolReader();
     read(reader, block('1.1f', 'Yes'));
     read(reader, 'Cannot initialize QUORUM service\nMembership information\n');
     assert.equal(reader.seen, null);
   });
 
-  it('is of the cluster whose members its configuration lists, or of that name', () => {
+  it('identifies the cluster by its configured members, or else by its name', () => {
     const name = 'totem {\n  cluster_name: lab\n}\n';
     const list =
       'nodelist {\n  node {\n    ring0_addr: 10.0.1.1\n    # ring1_addr: 10.0.2.1\n  }\n}\n';

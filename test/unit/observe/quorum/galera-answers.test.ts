@@ -9,29 +9,29 @@ const STATUS = {
 const member = (changed: Record<string, string> = {}): ReturnType<typeof galeraMemberOf> =>
   galeraMemberOf(new Map(Object.entries({ ...STATUS, ...changed })));
 
-describe('observe/quorum/galera-answers', () => {
-  it('belongs to the members that it sees', () => {
+describe('parseGaleraStatus', () => {
+  it('returns the member and its membership', () => {
     const members = ['10.0.0.1:0', '10.0.0.2:0'];
     const view = { name: 'ff ,10.0.0.1:0,10.0.0.2:0', members, self: '10.0.0.2:0' };
     assert.deepEqual(member(), { id: 'aa', leader: 'ff', term: 4, view });
   });
 
-  it('does not say which one it is while its list is of another moment than its place in it', () => {
+  it("omits the member's own address while the list does not match the cluster size", () => {
     const list = { wsrep_incoming_addresses: ',10.0.0.1:0' };
     assert.equal(member(list)?.view?.self, undefined);
   });
 
-  it('has no majority outside of the primary component, and while it is not ready', () => {
+  it('has no quorum outside the primary component, or while the member is not ready', () => {
     assert.equal(member({ wsrep_cluster_status: 'non-Primary' })?.leader, null);
     assert.equal(member({ wsrep_ready: 'OFF' })?.leader, null);
   });
 
-  it('counts no change of members outside of the primary component, where Galera says 2^64 - 1', () => {
+  it('returns term 0 outside the primary component, where Galera reports 2^64 - 1', () => {
     const outside = { wsrep_cluster_status: 'non-Primary' };
     assert.equal(member({ ...outside, wsrep_cluster_conf_id: '18446744073709551615' })?.term, 0);
   });
 
-  it('knows nothing of a server without Galera', () => {
+  it('returns null for a server without Galera', () => {
     assert.equal(galeraMemberOf(new Map()), null);
   });
 });

@@ -26,7 +26,7 @@ function answerOf(text: string): Answer<MemberSeen> {
   return text === '?' ? null : { id, leader: leader || null, term: Number(term) };
 }
 
-describe('observe/quorum/quorum-reducer', () => {
+describe('QuorumReducer', () => {
   it('does not count leaders while a member is not observed', () => {
     const board = new Board(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
@@ -38,7 +38,7 @@ describe('observe/quorum/quorum-reducer', () => {
     assert.equal(reducer.several, 'db-4 is not observed');
   });
 
-  it('knows the leader that all follow', () => {
+  it('reports the leader that all members follow', () => {
     const board = play(['1>2@5', '2>2@5', '3>2@5']);
     const values = ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes'];
     assert.deepEqual(
@@ -49,7 +49,7 @@ describe('observe/quorum/quorum-reducer', () => {
     assert.equal(board.get('db.role["db-2"]'), 'leader');
   });
 
-  it('sees an old leader that has not noticed beside the one that a majority follows', () => {
+  it("counts an old leader that has not stepped down in addition to the majority's leader", () => {
     const board = play(['1>1@2', '2>1@2', '3>1@2'], ['1>1@2', '2>3@3', '3>3@3']);
     assert.equal(board.get('db.leaders'), 2);
     assert.equal(board.get('db.majorities'), 2);
@@ -57,7 +57,7 @@ describe('observe/quorum/quorum-reducer', () => {
     assert.equal(board.get('db.changes'), 1);
   });
 
-  it('takes attempts at an election for no election, and the same leader in a later term for one', () => {
+  it('ignores election attempts, but counts the same leader in a later term as an election', () => {
     const board = play(
       ['1>1@2', '2>1@2', '3>1@2'],
       ['1>1@2', '2>1@2', '3>@9'],
@@ -71,14 +71,14 @@ describe('observe/quorum/quorum-reducer', () => {
     assert.equal(board.get('db.changes'), 1);
   });
 
-  it('counts a member that does not run, which leads nobody', () => {
+  it('reports a stopped member as down and not as a leader', () => {
     const board = play(['down', '2>@3', '3>@3']);
     assert.equal(board.get('db.leaders'), 0);
     assert.equal(board.get('db.leader'), 'none');
     assert.equal(board.get('db.role["db-1"]'), 'down');
   });
 
-  it('does not know how many lead while one is silent, but whom a majority follows', () => {
+  it("reports unknown counts but the majority's leader while a member does not respond", () => {
     const board = play(['?', '2>2@3', '3>2@3']);
     assert.equal(board.get('db.leaders'), null);
     assert.equal(board.get('db.quorate'), null);
@@ -86,7 +86,7 @@ describe('observe/quorum/quorum-reducer', () => {
     assert.equal(board.get('db.leader'), 'db-2');
   });
 
-  it('does not know what a silent member has got to, nor elections that it may have followed', () => {
+  it('reports an unknown term and election count while members do not respond', () => {
     const board = play(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']); // prettier-ignore
     assert.deepEqual(board.history('db.term'), [
       [3, 0],
@@ -100,7 +100,7 @@ describe('observe/quorum/quorum-reducer', () => {
     ]);
   });
 
-  it('does not know the leader when the silent ones decide', () => {
+  it('reports an unknown leader when the unresponsive members could form a majority', () => {
     assert.equal(play(['?', '2>2@3', '3>@3']).get('db.leader'), null);
     assert.equal(play(['?', '2>@3', '3>@3']).get('db.leader'), 'none');
   });
@@ -119,26 +119,26 @@ describe('observe/quorum/quorum-reducer', () => {
     return board.get('db.majorities');
   };
 
-  it('counts those whose membership goes on without one of them, and him', () => {
+  it('counts a member that a later membership excludes as a separate group', () => {
     assert.equal(majorities('1: 123@4', '2: 123@4', '3: 123@4'), 1);
     // both memberships are called after member 1
     assert.equal(majorities('1: 12@8', '2: 12@8', '3: 123@4'), 2);
   });
 
-  it('does not count one that is about to follow the others into their next membership', () => {
+  it('does not count a member that is about to join the next membership', () => {
     assert.equal(majorities('1: 12@8', '2: 123@4', '3: 12@8'), 1);
     assert.equal(majorities('1: 12@8', '2: 123@4', '3: 123@4'), 2);
   });
 
-  it('tells halves apart that have both counted on from where they were one', () => {
+  it('distinguishes two halves that have the same view number', () => {
     assert.equal(majorities('1: 1@5', '2: 23@5', '3: 23@5'), 2);
   });
 
-  it('takes two terms of one leader for two leaderships', () => {
+  it('counts two terms of the same leader as two majorities', () => {
     assert.equal(play(['1>1@2', '2>1@9', '3>1@9']).get('db.majorities'), 2);
   });
 
-  it('does not take the leaders of two clusters for a split', () => {
+  it('does not treat the leaders of two clusters as a split brain', () => {
     const board = new Board(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
     const leaderOf = (id: string, cluster: string): MemberSeen => ({

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { sentinelOf } from '../../../../src/observe/quorum/sentinel-answers.ts';
 
-describe('observe/quorum/sentinel-answers', () => {
+describe('toSentinelStatus', () => {
   const master = { address: ['10.0.0.1', '6379'], epoch: '3' } as const;
   const others = [
     ['name', 'bb', 'runid', 'bb', 'flags', 'sentinel'],
     ['name', 'cc', 'runid', 'cc', 'flags', 's_down,sentinel,disconnected'],
   ];
 
-  it('takes a sentinel without a majority for one that names nobody', () => {
+  it('reports no leader for a sentinel without quorum', () => {
     const seen = (isQuorate: boolean) =>
       sentinelOf('n', { ...master, others: [], id: 'aa', isQuorate });
     assert.equal(seen(true).leader, '10.0.0.1:6379');
@@ -16,7 +16,7 @@ describe('observe/quorum/sentinel-answers', () => {
     assert.equal(seen(false).term, 3);
   });
 
-  it('counts in the sentinels that a sentinel hears', () => {
+  it('includes only reachable sentinels in the membership', () => {
     const seen = sentinelOf('n', { ...master, others, id: 'aa', isQuorate: true });
     assert.deepEqual(seen.view, { name: '10.0.0.1:6379 3', members: ['aa', 'bb'], self: 'aa' });
   });

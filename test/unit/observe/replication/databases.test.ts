@@ -20,8 +20,8 @@ function after(...answers: readonly (readonly [server: string, text: string])[])
   return databases;
 }
 
-describe('observe/databases, of Redis', () => {
-  it('tells masters apart that have nothing in common', () => {
+describe('DatabaseGroups with Redis', () => {
+  it('separates masters that share no history', () => {
     const two = after(
       ['a-1', 'master aa 900'],
       ['a-2', 'slave aa 900'],
@@ -34,7 +34,7 @@ describe('observe/databases, of Redis', () => {
     ]);
   });
 
-  it('takes a promoted replica and its old master for one, in any order', () => {
+  it('groups a promoted replica with its old master, in either order', () => {
     const old = ['a-1', 'master aa 900'] as const;
     const promoted = ['a-2', 'master bb 950 aa'] as const;
     assert.deepEqual(after(old, promoted).all, [['a-1', 'a-2']]);
@@ -44,20 +44,20 @@ describe('observe/databases, of Redis', () => {
     assert.deepEqual(twice.all, [['a-3', 'a-1', 'a-2']]);
   });
 
-  it('knows a master that has begun anew, with nothing of what it had', () => {
+  it('keeps the database of a master that restarts with an empty history', () => {
     const seen = after(['a-1', 'master aa 900'], ['a-2', 'slave aa 900'], ['a-1', 'master cc 0']);
     learn(seen, 'a-2', 'master bb 950 aa');
     assert.deepEqual(seen.all, [['a-1', 'a-2']]);
   });
 
-  it('waits for a replica that has copied nothing yet, and follows one that changes its master', () => {
+  it('waits for a replica that has copied nothing yet, and follows a replica that changes its master', () => {
     const seen = after(['a-1', 'master aa 900'], ['a-2', 'slave xx 1'], ['b-1', 'master bb 9']);
     assert.deepEqual(seen.all, [['a-1'], ['b-1']]);
     learn(seen, 'a-2', 'slave bb 9');
     assert.deepEqual(seen.all, [['a-1'], ['b-1', 'a-2']]);
   });
 
-  it('takes the word of a scenario that names its servers', () => {
+  it('does not group by history if the scenario lists the servers', () => {
     const named = new Databases(true);
     learn(named, 'a-1', 'master aa 900');
     learn(named, 'b-1', 'master bb 10');

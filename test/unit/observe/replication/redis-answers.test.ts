@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { infoOf, serverOf, WriteCount } from '../../../../src/observe/replication/redis-answers.ts';
 
-describe('observe/replication/redis-answers', () => {
-  it('reads a master that was a replica before: where it has left the other history', () => {
+describe('Redis INFO parsing', () => {
+  it('reads the branch position of a master that was a replica before', () => {
     const text =
       '# Replication\r\nrole:master\r\nmaster_replid:bb\r\nmaster_replid2:aa\r\n' +
       'master_repl_offset:900\r\nsecond_repl_offset:501\r\n';
@@ -18,11 +18,11 @@ describe('observe/replication/redis-answers', () => {
     assert.deepEqual([seen?.role, seen?.position, seen?.branches.size], ['replica', 70, 0]);
   });
 
-  it('knows nothing of an answer that is none', () => {
+  it('returns null for an empty response', () => {
     assert.equal(serverOf(infoOf('')), null);
   });
 
-  it('finds out whether data were written since the last look, and by what not', () => {
+  it('detects writes since the last poll, and ignores no-op commands and saves', () => {
     const count = new WriteCount();
     const look = (calls: number, changes: number, saves = 0, run = 'a'): number => {
       const text = `run_id:${run}\ncmdstat_set:calls=${String(calls)},usec=1\ncmdstat_publish:calls=${String(calls * 7)}\n`;

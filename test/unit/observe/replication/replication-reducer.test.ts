@@ -34,7 +34,7 @@ function play(...rounds: readonly (readonly [Answer<ServerSeen>, Answer<ServerSe
   return board;
 }
 
-describe('observe/replication/replication-reducer', () => {
+describe('ReplicationReducer', () => {
   it('does not count primaries while a server is not observed', () => {
     const board = new Board(replication.signals('db', params, lab));
     const reducer = new ReplicationReducer('db', params.nodes, board.set);
@@ -46,7 +46,7 @@ describe('observe/replication/replication-reducer', () => {
     assert.deepEqual(board.history('db.primaries'), [[1, 0], [null, 1]]); // prettier-ignore
   });
 
-  it('is in sync when a replica has what the primary had a round before', () => {
+  it("is in sync when a replica has the primary's data from the previous round", () => {
     const board = play([primary(1, 100), replica(1, 90)], [primary(1, 200), replica(1, 100)]);
     assert.deepEqual(board.history('db.in-sync'), [
       [false, 0],
@@ -56,7 +56,7 @@ describe('observe/replication/replication-reducer', () => {
     assert.equal(board.get('db.primary'), 'pg-a');
   });
 
-  it('counts the lag from when the primary had the first thing that is missing', () => {
+  it('measures the lag from when the primary wrote the oldest missing data', () => {
     const board = play(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 150), replica(1, 100)],
@@ -72,7 +72,7 @@ describe('observe/replication/replication-reducer', () => {
     ]);
   });
 
-  it('counts what was written while a server was away or stood still', () => {
+  it('includes the writes made while a server was down or frozen', () => {
     const away = (answer: Answer<ServerSeen>) =>
       play(
         [primary(1, 100), replica(1, 100)],
@@ -90,13 +90,13 @@ describe('observe/replication/replication-reducer', () => {
     assert.deepEqual(away(null).slice(-2), later);
   });
 
-  it('does not know since when something is missing that was before anybody looked', () => {
+  it('reports an unknown lag for data written before the first poll', () => {
     const board = play([primary(1, 100), replica(1, 40)], [primary(1, 100), replica(1, 50)]);
     assert.equal(board.get('db.lag["pg-b"]'), null);
     assert.equal(board.get('db.behind["pg-b"]'), 50);
   });
 
-  it('knows two primaries, and what the old one has written for nobody', () => {
+  it('reports two primaries, and the diverged writes of the old one', () => {
     const board = play(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 180), primary(2, 130, [[1, 110]])],
@@ -108,7 +108,7 @@ describe('observe/replication/replication-reducer', () => {
     assert.equal(board.get('db.in-sync'), false);
   });
 
-  it('takes two that were promoted at once for parted, though they number their timelines alike', () => {
+  it('reports two simultaneously promoted servers as diverged, despite equal timeline numbers', () => {
     const board = play(
       [replica(1, 100), replica(1, 90)],
       [primary(2, 180, [[1, 100]]), primary(2, 130, [[1, 90]])],
@@ -119,7 +119,7 @@ describe('observe/replication/replication-reducer', () => {
     assert.equal(board.get('db.primary'), null);
   });
 
-  it('knows where an old primary was left by one that tells only the history before its own', () => {
+  it('finds the branch position of an old primary when the new one reports only its parent history', () => {
     const board = play(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 130), primary(2, 120, [[1, 110]])],
@@ -129,13 +129,13 @@ describe('observe/replication/replication-reducer', () => {
     assert.equal(board.get('db.parted["pg-a"]'), 40);
   });
 
-  it('calls an old primary that has written nothing since late, not parted', () => {
+  it('reports an old primary without later writes as behind, not diverged', () => {
     const board = play([replica(1, 110), primary(2, 130, [[1, 110]])]);
     assert.equal(board.get('db.diverged'), 0);
     assert.equal(board.get('db.behind["pg-a"]'), 20);
   });
 
-  it('knows since when a parted server lacks something', () => {
+  it('reports the lag of a diverged server', () => {
     const before = [primary(1, 100), replica(1, 100)] as const;
     const promoted = (position: number) => primary(2, position, [[1, 100]]);
     const board = play(before, [primary(1, 900), promoted(200)], [primary(1, 950), promoted(300)]);
@@ -143,7 +143,7 @@ describe('observe/replication/replication-reducer', () => {
     assert.equal(board.get('db.parted["pg-a"]'), 850);
   });
 
-  it('does not take heartbeats for what was written, by the old primary or the new one', () => {
+  it('does not count heartbeats as writes on the old or the new primary', () => {
     const writes = (count: number, server: ServerSeen): ServerSeen => ({
       ...server,
       writes: count,
@@ -166,7 +166,7 @@ describe('observe/replication/replication-reducer', () => {
     assert.equal(written.get('db.parted["pg-a"]'), 40);
   });
 
-  it('does not take two databases for one, whose timelines have the same numbers', () => {
+  it('distinguishes two databases that have the same timeline numbers', () => {
     const of = (database: string, server: ServerSeen): ServerSeen => ({ ...server, database });
     const board = new Board(replication.signals('db', params, lab));
     const reducer = new ReplicationReducer('db', params.nodes, board.set);
@@ -182,7 +182,7 @@ describe('observe/replication/replication-reducer', () => {
     assert.equal(board.get('db.primary'), 'pg-a');
   });
 
-  it('does not call two masters that never had anything in common a split', () => {
+  it('does not treat two masters without a shared history as a split brain', () => {
     const of = (history: string): ServerSeen => ({ ...primary(1, 100), history });
     const play = (areNamed: boolean): Board => {
       const board = new Board(replication.signals('db', params, lab));
@@ -202,14 +202,14 @@ describe('observe/replication/replication-reducer', () => {
     ]);
   });
 
-  it('knows nothing of the whole while a server is silent', () => {
+  it('reports unknown totals while a server does not respond', () => {
     const board = play([primary(1, 100), null]);
     for (const name of ['primaries', 'primary', 'in-sync', 'diverged', 'lag["pg-b"]']) {
       assert.equal(board.get(`db.${name}`), null, name);
     }
   });
 
-  it('is not in sync without a replica that runs, nor without a primary', () => {
+  it('is not in sync without a running replica, or without a primary', () => {
     const alone = play([primary(1, 100), 'down'], [primary(1, 100), 'down']);
     assert.equal(alone.get('db.in-sync'), false);
     assert.equal(alone.get('db.role["pg-b"]'), 'down');
@@ -219,8 +219,8 @@ describe('observe/replication/replication-reducer', () => {
   });
 });
 
-describe('timeline history of PostgreSQL', () => {
-  it('has the position at which each earlier timeline was left', () => {
+describe('parseTimelineHistory', () => {
+  it('returns the position at which each earlier timeline ended', () => {
     const text = '1\t0/3000148\tno recovery target specified\n\n2\t1/A0\tbefore 2000-01-01\n';
     assert.deepEqual(
       [...branchesOf(text)],

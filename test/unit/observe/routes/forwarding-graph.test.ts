@@ -22,7 +22,7 @@ function fateByWalk(all, node) {
 }
 
 describe('ForwardingGraph', () => {
-  it('agrees with a walk of every way after each change, and names all whose fate has changed', () => {
+  it('matches a walk of every path after each change, and returns all nodes whose outcome changed', () => {
     const forwarding = fc.record({
       next: fc.subarray(NODES, { maxLength: 2 }),
       meets: fc.constantFrom(0, 0, 0, 0, MEETS.DROP, MEETS.UNKNOWN),

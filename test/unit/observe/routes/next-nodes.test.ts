@@ -116,7 +116,7 @@ describe('the path to a next hop', () => {
     assert.equal(fate(), 'delivered');
   });
 
-  it('is unknown while the neighbour cache has a MAC address that the gateway no longer has', () => {
+  it('is unknown while the neighbor cache has a MAC address that the gateway no longer has', () => {
     const { reducer, notices, fate } = routed();
     const key = neighborKey(1, '10.0.0.2');
     reducer.onEntry('client-a', entry(key, macOf('fw-a:eth1'), 1), 0);
@@ -128,7 +128,7 @@ describe('the path to a next hop', () => {
     assert.equal(fate(), null);
   });
 
-  it('follows a permanent neighbour entry', () => {
+  it('follows a permanent neighbor entry', () => {
     const { reducer, at } = routed();
     reducer.onEntry(
       'client-a',

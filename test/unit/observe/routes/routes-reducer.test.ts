@@ -28,7 +28,7 @@ describe('RoutesReducer', () => {
     assert.deepEqual(whole(), [true, 0, 0]);
   });
 
-  it('takes the worst of equal ways, and a link-local gateway for the one on that link', () => {
+  it('reports the worst of equal-cost paths, and resolves a link-local gateway on its link', () => {
     const { device, table, at } = routed();
     table('r2', { [`${TO}/32`]: by([2, '10.0.2.1'], [3, 'fe80::1']) });
     assert.deepEqual(at('r2'), ['r1', 'delivered']);
@@ -36,7 +36,7 @@ describe('RoutesReducer', () => {
     assert.deepEqual(at('r2'), ['r1', 'black-hole']);
   });
 
-  it('follows the address of a gateway when it goes, and when it moves', () => {
+  it('follows a gateway address that is removed and then moves', () => {
     const { device, at } = routed();
     device('fw-b:eth1', { addresses: [] });
     assert.deepEqual(at('client-a'), ['none', 'black-hole']);
@@ -56,7 +56,7 @@ describe('RoutesReducer', () => {
       configure('fw-b', { settings: { ...SETTINGS, filters: { ipv4: 'a firewall' } } }),
     'rp_filter (fw-b:eth1)': ({ device }) => device('fw-b:eth1', { ip: { ...IP, rpFilter: true } }),
   })) {
-    it(`gives unknown and one notice for ${construct}`, () => {
+    it(`reports unknown and one notice for ${construct}`, () => {
       const seen = routed();
       change(seen);
       assert.deepEqual(seen.whole(), [null, null, null]);
@@ -75,13 +75,13 @@ describe('RoutesReducer', () => {
     assert.equal(fate(), 'delivered');
   });
 
-  it('finds a black hole where the gateway is on another link', () => {
+  it('finds a black hole when the gateway is on another link', () => {
     const { table, at } = routed();
     table('fw-b', { [`${TO}/32`]: by([2, '10.0.2.1']) });
     assert.deepEqual(at('client-a'), ['fw-b', 'black-hole']);
   });
 
-  it('drops packets in transit, but not its own, at a node that does not forward', () => {
+  it('drops transit packets, but not local packets, at a node that does not forward', () => {
     const { device, at, fate } = routed();
     device('r2:eth1', { ip: { ...IP, forwards: { ipv4: false, ipv6: false } } });
     assert.deepEqual([fate(), at('r2')[1]], ['black-hole', 'delivered']);
@@ -121,7 +121,7 @@ describe('RoutesReducer', () => {
     assert.deepEqual(at('r2'), ['r1', 'delivered']);
   });
 
-  it('starts in the named VRF, and gives unknown while no node has it', () => {
+  it('starts in the named VRF, and reports unknown while no node has it', () => {
     const { device, addRule, table, at, notices } = routed({
       prefixes: [TO],
       nodes: ['client-a', 'r2'],
@@ -135,7 +135,7 @@ describe('RoutesReducer', () => {
     assert.deepEqual([at('client-a')[1], at('r2')[1]], ['delivered', 'black-hole']);
   });
 
-  it('finds prefixes by itself, and misses one that all routers have given up', () => {
+  it('discovers prefixes, and stays incomplete when all routers withdraw one', () => {
     const { table, whole } = routed({});
     assert.deepEqual(whole(), [true, 0, 0]);
     table('r2', { [`${TO}/32`]: null });
@@ -145,7 +145,7 @@ describe('RoutesReducer', () => {
   });
 
   for (const prefixes of [['10.0.2.0/24'], undefined]) {
-    it(`sees a more specific route within a prefix that is ${prefixes ? 'named' : 'found'}`, () => {
+    it(`detects a more specific route within a prefix that is ${prefixes ? 'named' : 'found'}`, () => {
       const { table, whole } = routed({ prefixes, nodes: ['client-a'] });
       table('r2', { '10.0.2.0/25': { action: 'discard', hops: [] } });
       table('r1', { '10.0.2.0/24': by([2, null]) });
@@ -159,13 +159,13 @@ describe('RoutesReducer', () => {
     });
   }
 
-  it('puts a rule that discards before the longest match', () => {
+  it('applies a discard rule before the longest match', () => {
     const { addRule, at } = routed();
     addRule('r2', rule('discard', { prefix: '10.0.0.0/8' }));
     assert.deepEqual(at('r2'), ['none', 'black-hole']);
   });
 
-  it('counts nodes without a route as cut off, unless they are unplugged', () => {
+  it('counts nodes without a route as unreachable, unless they are unplugged', () => {
     const { board, table, device } = routed();
     table('r2', { [`${TO}/32`]: null });
     assert.equal(board.get('fib.unreachable'), 2);
@@ -173,11 +173,11 @@ describe('RoutesReducer', () => {
     assert.equal(board.get('fib.unreachable'), 1);
   });
 
-  it('is not complete for a prefix of a family that nobody has', () => {
+  it('is not complete for a prefix of an address family that no node has', () => {
     assert.deepEqual(routed({ prefixes: ['2001:DB8::/32'] }).whole(), [false, 0, 0]);
   });
 
-  it('refuses a prefix with host bits, and one that is named twice', () => {
+  it('rejects a prefix with host bits, and a duplicate prefix', () => {
     const refused = (...prefixes) => routes.refuse({ prefixes }, lab);
     assert.equal(refused('10.0.0.129/25').expected, '10.0.0.128/25 or 10.0.0.129');
     assert.deepEqual(refused('fd00::1', 'FD00:0::1/128').path, ['prefixes', 1]);

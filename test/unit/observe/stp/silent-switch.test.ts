@@ -3,8 +3,8 @@ import { StpReducer } from '../../../../src/observe/stp/stp-reducer.ts';
 import { stp } from '../../../../src/observe/stp/stp.ts';
 import { Board, lab, node, S } from '../two-site-lab.ts';
 
-describe('an Open vSwitch that stops answering', () => {
-  it('makes the tree unknown from then on, whatever another switch has said since', () => {
+describe('an Open vSwitch that stops responding', () => {
+  it('makes the tree unknown from that time on, despite later updates from another switch', () => {
     const switches = ['sw-a', 'sw-b'].map((name) => node(name, 'openvswitch'));
     const topology = { ...lab, nodes: [...switches, ...lab.nodes.slice(2)] };
     const params = stp.schema.parse({});

@@ -65,7 +65,7 @@ const toHost = (tS: number, claim: Claim): Frame =>
   frame(tS, [claim.bridge === A ? 'fw-a~sw-a' : 'fw-b~sw-b', 'b>a', 'in'], bpdu(claim));
 
 describe('StpReducer', () => {
-  it('follows port states as the kernel numbers them, and counts them', () => {
+  it("tracks and counts the port states from the kernel's state numbers", () => {
     const { board, tree } = start();
     for (const [t, portState] of [[1, 4], [2, 1], [17, 2], [32, 3]] as const) {
       tree.onLink(linkSeen(t, 'sw-b:eth1', { portState }));
@@ -78,7 +78,7 @@ describe('StpReducer', () => {
     assert.deepEqual(board.history('tree.forwarding'), [[0, 1], [1, 32], [2, 33]]); // prettier-ignore
   });
 
-  it('calls a port disabled when it leaves its bridge or disappears, unknown before it was a port', () => {
+  it('reports a port as disabled when it leaves its bridge or disappears, and unknown before it joins', () => {
     const { board, tree } = start();
     tree.onLink(linkSeen(1, 'sw-a:eth2'));
     assert.equal(board.get('tree.state["sw-a","eth2"]'), undefined);
@@ -90,7 +90,7 @@ describe('StpReducer', () => {
     assert.deepEqual(states, ['forwarding', 'disabled', 'forwarding', 'disabled']);
   });
 
-  it('finds one root when both bridges believe in it', () => {
+  it('reports one root when both bridges agree on it', () => {
     const { board, see } = start();
     see(overDci(1, { root: A, bridge: A }));
     see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
@@ -99,7 +99,7 @@ describe('StpReducer', () => {
     assert.equal(board.get('tree.sw-a.root-port'), 'none');
   });
 
-  it('sees two roots after a cut, from the moment at which the second one claims', () => {
+  it('reports two roots after a cut, from when the second one advertises itself', () => {
     const { board, see } = start();
     see(overDci(1, { root: A, bridge: A }));
     see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
@@ -111,7 +111,7 @@ describe('StpReducer', () => {
     assert.equal(board.get('tree.sw-b.root-port'), 'none');
   });
 
-  it('forgets a belief after max age less message age and a hello, in the past if need be', () => {
+  it('expires a BPDU after max age minus message age plus one hello, and backdates the change', () => {
     const { board, see, tree } = start();
     see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     tree.tick(22.4 * S);
@@ -121,21 +121,21 @@ describe('StpReducer', () => {
     assert.equal(board.get('tree.root'), 'none');
   });
 
-  it("calls a root that is no observed bridge 'other'", () => {
+  it("reports an unobserved root bridge as 'other'", () => {
     const { board, see } = start();
     see([toHost(1, { root: ROGUE, bridge: A, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'other');
     assert.equal(board.get('tree.roots'), 1);
   });
 
-  it('knows a bridge by the addresses of its interfaces, too', () => {
+  it('also identifies a bridge by the addresses of its interfaces', () => {
     const { board, see, tree } = start();
     tree.onLink(linkSeen(0, 'sw-a:br0', { mac: 'aa:c1:ab:00:00:a0' }));
     see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'sw-a');
   });
 
-  it('takes as root port the one that hears a better bridge and does not block', () => {
+  it('infers the root port as the non-blocking port that receives superior BPDUs', () => {
     const { board, see, tree } = start();
     tree.onLink(linkSeen(0, 'sw-b:eth1', { portState: 4 }));
     see(overDci(1, { root: A, bridge: A }));
@@ -148,7 +148,7 @@ describe('StpReducer', () => {
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['none', 3]);
   });
 
-  it('loses the root port when nothing was heard on it for max age', () => {
+  it('loses the root port when it has received no BPDU for max age', () => {
     const { board, see, tree } = start();
     tree.onLink(linkSeen(0, 'sw-b:eth1', { portState: 3 }));
     see(overDci(1, { root: A, bridge: A }));
@@ -157,7 +157,7 @@ describe('StpReducer', () => {
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['none', 1 + 20 + 2]);
   });
 
-  it('follows a root port that moved because the old one heard nothing any more', () => {
+  it('follows a root port that moves because the old one stopped receiving BPDUs', () => {
     const ring = { ...lab, links: [...lab.links, ringLink] };
     const board = new Board(stp.signals('tree', {}, ring));
     const tree = new StpReducer('tree', {}, ring, board.set);
@@ -174,7 +174,7 @@ describe('StpReducer', () => {
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['eth9', 21.3]);
   });
 
-  it('counts the times that a root begins to flag a change, and the notifications', () => {
+  it('counts the topology changes that a root flags, and the notifications', () => {
     const { board, see } = start();
     const tcn: FrameBody = { ...bpdu({ root: '', bridge: '' }), bpduType: 'tcn' } as FrameBody;
     see(overDci(1, { root: A, bridge: A }));
@@ -191,7 +191,7 @@ describe('StpReducer', () => {
   });
 });
 
-describe('StpReducer, where there are several trees', () => {
+describe('StpReducer with several trees', () => {
   /** sw-a and sw-b with nothing between them */
   const apart = { ...lab, links: lab.links.filter(({ id }) => id !== 'dci') };
   const ofA = ['fw-a~sw-a', 'b>a', 'in'] as const;
@@ -199,17 +199,17 @@ describe('StpReducer, where there are several trees', () => {
   const claimA = bpdu({ root: A, bridge: A });
   const claimB = bpdu({ root: B, bridge: B });
 
-  it('counts the roots of each by itself', () => {
+  it('counts the roots of each tree separately', () => {
     const board = new Board(stp.signals('tree', {}, apart));
     const tree = new StpReducer('tree', {}, apart, board.set);
     tree.onFrame(frame(1, ofA, claimA));
     tree.onFrame(frame(1, ofB, claimB));
     assert.equal(board.get('tree.roots'), 1);
-    assert.equal(board.get('tree.root'), null, 'there is no one answer');
+    assert.equal(board.get('tree.root'), null, 'the trees have different roots');
     assert.equal(board.get('tree.sw-a.root-port'), 'none');
   });
 
-  it('tells VLANs apart that have a tree each, and is told which', () => {
+  it('distinguishes per-VLAN trees, and selects one with `vlan`', () => {
     for (const [vlan, roots] of [
       [undefined, 2],
       ['10', 1],
@@ -234,7 +234,7 @@ describe('StpReducer with bridges and ports that the lab file does not show', ()
     return { board, tree: new StpReducer('tree', {}, lab, board.set) };
   }
 
-  it('counts a bond as a port, and does not take its bridge for a root', () => {
+  it('counts a bond as a port, and does not treat its bridge as a root', () => {
     const { board, tree } = started();
     tree.onLink(linkSeen(0, 'sw-b:eth1', { bridge: 'bond0' }));
     tree.onLink(linkSeen(0, 'sw-b:eth2', { portState: 3 }));

@@ -11,7 +11,7 @@ function dumping(...keys) {
 }
 
 describe('TableMirror', () => {
-  it('lets no dump undo the events that came beside it', () => {
+  it('does not let a dump overwrite concurrent events', () => {
     const mirror = dumping('goes', 'changes', 'stays');
     for (const each of [entry('goes', 0, false), entry('changes', 1), entry('comes')])
       mirror.apply(each);
@@ -19,7 +19,7 @@ describe('TableMirror', () => {
     assert.deepEqual(mirror.endDump(dump), { entries: [entry('stays')], missed: 0 });
   });
 
-  it('finds what came, went or changed without an event, once', () => {
+  it('reports entries that were added, deleted or changed without an event, once', () => {
     const mirror = dumping('goes', 'changes');
     const dump = [entry('changes', 1), entry('comes')];
     assert.deepEqual(mirror.endDump(dump), {

@@ -22,10 +22,10 @@ const segment = (link: string, frames: number, stormFrames = 0, amplification = 
 }); // prettier-ignore
 
 describe('TrafficReducer', () => {
-  it('makes rates of counters, over the time that has passed, both ways together', () => {
+  it('computes rates from counters over the elapsed time, summed over both directions', () => {
     const { board, reducer } = start();
     reducer.onTraffic(seen(1, segment('dci', 100), segment('dci', 10), segment('core', 5)));
-    assert.equal(board.get('t.rate'), undefined, 'one look is no rate');
+    assert.equal(board.get('t.rate'), undefined, 'one sample gives no rate');
     reducer.onTraffic(
       seen(3, segment('dci', 140, 8, 0, 4), segment('dci', 20), segment('core', 5)),
     );
@@ -36,7 +36,7 @@ describe('TrafficReducer', () => {
     assert.equal(board.get('t.overflow'), 2);
   });
 
-  it('has the amplification of the worse direction, and of the worst link', () => {
+  it('reports the amplification of the worse direction, and of the worst link', () => {
     const { board, reducer } = start();
     reducer.onTraffic(seen(1, segment('dci', 9, 9, 0.5), segment('dci', 9, 9, 3), segment('core', 1, 1, 1))); // prettier-ignore
     assert.equal(board.get('t.amplification["dci"]'), 3);

@@ -28,7 +28,7 @@ const fromA = ['fw-a~sw-a', 'a>b', 'in'] as const;
 const fromB = ['fw-b~sw-b', 'a>b', 'in'] as const;
 
 describe('VrrpReducer', () => {
-  it('counts the routers that hold a given address, exact to the event', () => {
+  it('counts the routers that hold a given address, at the exact event times', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
     gw.onAddress(addressSeen(1, 'fw-a:eth1', '10.0.0.2/24'));
     assert.equal(board.get('gw.masters'), 0);
@@ -42,7 +42,7 @@ describe('VrrpReducer', () => {
     assert.deepEqual(board.history('gw.transitions'), [[0, 1], [1, 2], [2, 5.5]]); // prettier-ignore
   });
 
-  it('knows nothing about mastership before it has learned the address from an advert', () => {
+  it('leaves the masters unset until it learns the address from an advertisement', () => {
     const { board, gw } = start({ group: 51 });
     gw.onAddress(addressSeen(1, 'fw-a:eth1', VIP));
     gw.onFrame(frame(1.5, fromA, advert(52)));
@@ -52,7 +52,7 @@ describe('VrrpReducer', () => {
     assert.equal(board.get('gw.master'), 'fw-a');
   });
 
-  it('does not let a router hold an address where it can not answer', () => {
+  it('does not count an address on an interface that is down or has no carrier', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
     gw.onAddress(addressSeen(1, 'fw-a:eth1', VIP));
     gw.onLink(linkSeen(2, 'fw-a:eth1', { carrier: false }));
@@ -65,14 +65,14 @@ describe('VrrpReducer', () => {
     assert.deepEqual(board.history('gw.masters'), expected);
   });
 
-  it('leaves nodes alone that it does not watch', () => {
+  it('ignores unobserved nodes', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
     gw.onAddress(addressSeen(1, 'client-a:eth1', VIP));
     gw.onAddress(addressSeen(1, 'fw-a:lo', '127.0.0.1/8'));
     assert.equal(board.get('gw.masters'), 0);
   });
 
-  it('says who claims by the adverts that enter a wire at the router, not by what bridges pass on', () => {
+  it('counts claims from advertisements that a router sends, not from those that bridges forward', () => {
     const { board, gw } = start({ group: 51 });
     gw.onFrame(frame(1, fromA, advert()));
     gw.onFrame(frame(1, ['fw-a~sw-a', 'a>b', 'out'], advert()));
@@ -83,7 +83,7 @@ describe('VrrpReducer', () => {
     assert.equal(board.get('gw.claimants'), 1);
   });
 
-  it('ends a claim when the next advert was due and did not come, whenever it notices', () => {
+  it('backdates the end of a claim to when the missing advertisement was due', () => {
     const { board, gw } = start({ group: 51 });
     gw.onFrame(frame(1, fromA, advert()));
     gw.onFrame(frame(2, fromA, advert()));
@@ -94,7 +94,7 @@ describe('VrrpReducer', () => {
     assert.equal(board.log.at(-1)?.atNs, 6 * S);
   });
 
-  it('forgives an advert that is a little late', () => {
+  it('tolerates a slightly late advertisement', () => {
     const { board, gw } = start({ group: 51 });
     for (const t of [1, 2.2, 3.6, 4.6]) {
       gw.onFrame(frame(t, fromA, advert()));
@@ -103,14 +103,14 @@ describe('VrrpReducer', () => {
     assert.deepEqual(board.history('gw.advertising["fw-a"]'), [[false, 1], [true, 1]]); // prettier-ignore
   });
 
-  it('ends a claim before it begins the next one, in order of time', () => {
+  it('ends a claim before it starts the next one, in chronological order', () => {
     const { board, gw } = start({ group: 51 });
     gw.onFrame(frame(1, fromA, advert()));
     gw.onFrame(frame(5, fromB, advert()));
     assert.deepEqual(board.history('gw.claimants').slice(1), [[1, 1], [0, 2], [1, 5]]); // prettier-ignore
   });
 
-  it('ends a claim at once when the router resigns (priority 0)', () => {
+  it('ends a claim immediately when the router resigns (priority 0)', () => {
     const { board, gw } = start({ group: 51 });
     gw.onFrame(frame(1, fromA, advert()));
     gw.onFrame(frame(1.5, fromA, advert(51, 0)));
@@ -118,7 +118,7 @@ describe('VrrpReducer', () => {
   });
 });
 
-describe('VrrpReducer, where several groups share a VRID', () => {
+describe('VrrpReducer with several groups that share a VRID', () => {
   const inside = advert();
   const outside = { ...advert(), source: '192.0.2.2', addresses: ['192.0.2.1'] } as FrameBody;
   const six = {
@@ -141,19 +141,19 @@ describe('VrrpReducer, where several groups share a VRID', () => {
     return { board, gw };
   }
 
-  it('counts no master of one group in another', () => {
+  it('counts the masters of each group separately', () => {
     const { board, gw } = healthy({ group: 51 });
     assert.equal(board.get('gw.masters'), 1);
     assert.equal(board.get('gw.claimants'), 1);
-    assert.equal(board.get('gw.master'), null, 'there is no one answer');
+    assert.equal(board.get('gw.master'), null, 'the groups have different masters');
     gw.onAddress(addressSeen(2, 'fw-b:eth1', VIP));
-    assert.equal(board.get('gw.masters'), 2, 'the group that is worst off');
+    assert.equal(board.get('gw.masters'), 2, 'shows the group in the worst state');
     gw.onAddress(addressSeen(3, 'fw-b:eth1', VIP, false));
     gw.onAddress(addressSeen(4, 'fw-a:eth1', VIP, false));
     assert.equal(board.get('gw.masters'), 0);
   });
 
-  it('tells of the one that is named by address, LAN or family', () => {
+  it('reports the group that is selected by address, LAN or family', () => {
     const named: readonly (readonly [Partial<VrrpParams>, string])[] = [
       [{ address: '10.0.0.1' }, 'fw-a'],
       [{ address: '192.0.2.1' }, 'fw-b'],
@@ -180,7 +180,7 @@ describe('VrrpReducer, where several groups share a VRID', () => {
     }
   });
 
-  it('knows VLANs, where two may have the same addresses', () => {
+  it('distinguishes VLANs that use the same addresses', () => {
     for (const [vlan, master] of [
       ['10', 'fw-a'],
       ['20', 'fw-b'],
@@ -209,7 +209,7 @@ describe('VrrpReducer, where several groups share a VRID', () => {
     }
   });
 
-  it('is one group where routers hear each other, through changed tags or a tunnel', () => {
+  it("merges groups whose routers receive each other's advertisements through changed tags or a tunnel", () => {
     const { board, gw } = start({ group: 51 });
     gw.onAddress(addressSeen(1, 'fw-a:eth2', VIP));
     gw.onAddress(addressSeen(1, 'fw-b:eth2', VIP));
@@ -219,12 +219,12 @@ describe('VrrpReducer, where several groups share a VRID', () => {
     gw.onFrame(frame(1.1, ['fw-b~r2', 'b>a', 'out'], inside, [7]));
     assert.equal(board.get('gw.masters'), 2);
     assert.equal(board.get('gw.claimants'), 2);
-    assert.equal(gw.tick(20 * S), undefined, 'nothing to say');
+    assert.equal(gw.tick(20 * S), undefined, 'no warning is expected');
   });
 
-  it('says once that there are several, and how to name one', () => {
+  it('warns once about several groups, and explains how to select one', () => {
     const { gw } = healthy({ group: 51 });
-    assert.equal(gw.tick(2 * S), undefined, 'others may still turn out to be one of them');
+    assert.equal(gw.tick(2 * S), undefined, 'the groups may still be merged');
     const said = gw.tick(7 * S) ?? '';
     assert.match(
       said,
@@ -234,7 +234,7 @@ describe('VrrpReducer, where several groups share a VRID', () => {
     assert.equal(gw.tick(8 * S), undefined);
   });
 
-  it('takes an address in any spelling, and one that adverts do not list', () => {
+  it('accepts an address in any notation, and an address that advertisements do not list', () => {
     const { board, gw } = start({ group: 51, address: 'FE80:0::51' });
     gw.onAddress(addressSeen(1, 'fw-a:eth1', 'fe80::51/64'));
     assert.equal(board.get('gw.master'), 'fw-a');
@@ -257,16 +257,16 @@ describe('VrrpReducer with a router that does not run keepalived', () => {
     return board.get('gw.masters');
   }
 
-  it('does not know how many masters there are', () => {
+  it('reports an unknown number of masters', () => {
     assert.equal(mastersAfterAdvert({ group: 51 }, '10.0.0.9'), null);
   });
 
-  it('ignores forged advertisements, and routers that the scenario leaves out', () => {
+  it('ignores forged advertisements, and routers that the scenario does not list', () => {
     assert.equal(mastersAfterAdvert({ group: 51 }, '10.0.0.77'), 1);
     assert.equal(mastersAfterAdvert({ group: 51, nodes: ['fw-a'] }, '10.0.0.9'), 1);
   });
 
-  it('does not count transitions of a group that it has never heard', () => {
+  it('does not count transitions for a group that was never advertised', () => {
     const { board, gw } = start({ group: 15 });
     gw.onAddress(addressSeen(0, 'fw-a:eth1', VIP));
     gw.onFrame(frame(1, fromA, advert()));

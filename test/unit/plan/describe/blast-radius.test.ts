@@ -53,7 +53,7 @@ function worst(topology: Topology, ...steps: readonly PlannedStep[]): readonly s
 }
 
 describe('the blast radius of a plan', () => {
-  it('says who is cut from whom', () => {
+  it('reports which nodes are disconnected', () => {
     assert.deepEqual(worst(line, step('s', 1, 2, hole(both('sw1~sw2')))), ['s', 'a sw1 | sw2 b c']);
     assert.deepEqual(worst(line, step('s', 1, 2, hole(oneWay('sw1~sw2', 'a>b')))), [
       's',
@@ -61,12 +61,12 @@ describe('the blast radius of a plan', () => {
     ]);
   });
 
-  it('says nobody where there is another way', () => {
+  it('reports no disconnection when another path exists', () => {
     assert.deepEqual(worst(ring, step('s', 1, 2, hole(both('sw1~sw2')))), []);
     assert.deepEqual(worst(ring, step('s', 1, 2, loss(both('h1~sw1')))), []);
   });
 
-  it('takes what may be in force together, and no more', () => {
+  it('combines only steps that may be active together', () => {
     const first = step('first', 1, 5, hole(both('sw1~sw2')));
     const second = hole(both('sw3~sw1'));
     assert.deepEqual(worst(ring, first, step('after', 6, 9, second)), []);
@@ -82,7 +82,7 @@ describe('the blast radius of a plan', () => {
     assert.equal(worst(ring, first, triggered)[0], 'first triggered');
   });
 
-  it('takes the worst of what a signal may name', () => {
+  it('assumes the worst target that a signal may select', () => {
     const choices = { sw1: both('sw2~sw3'), sw2: both('h2~sw2') };
     const live: PlannedFault = {
       ...hole(nowhere),
@@ -91,7 +91,7 @@ describe('the blast radius of a plan', () => {
     assert.deepEqual(worst(ring, step('s', 1, 2, live)), ['s', 'h1 h3 sw1 sw2 sw3 | h2']);
   });
 
-  it('knows that lost carrier, a stopped node, a shut interface and total loss are cuts', () => {
+  it("treats carrier loss, a stopped node, a disabled interface and total loss as cuts", () => {
     const cut = ['s', 'a | sw1 sw2 b c'];
     const carrier: PlannedFault = { kind: 'carrier-loss', params: {}, target: oneWay('a~sw1', 'a>b') };
     const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...nowhere, nodes: ['a'] } };
@@ -103,7 +103,7 @@ describe('the blast radius of a plan', () => {
     }
   }); // prettier-ignore
 
-  it('follows a partition by source address beyond its wire', () => {
+  it('follows a partition by source address beyond its link', () => {
     const mac = line.links[0]?.a.mac ?? '';
     const silenced: PlannedFault = {
       kind: 'partition',
@@ -126,7 +126,7 @@ describe('the blast radius of a plan', () => {
     assert.deepEqual(found?.severed, [{ from: ['a'], to: ['sw2', 'b', 'c'], bothWays: false }]);
   });
 
-  it('counts wires, directions, nodes and steps at once, as a reader wants them', () => {
+  it("summarizes links, directions, nodes and concurrent steps", () => {
     const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...nowhere, nodes: ['c'] } };
     const steps = [
       step('bursts', 1, 9, loss(both('sw1~sw2'))),

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describePlan } from '../../../../src/plan/describe/describe-plan.ts';
 import { base, changed, kinds, plan } from '../fixture.ts';
 
-describe('plan/describe-plan', () => {
-  it('says what would happen, when, in which direction', () => {
+describe('describePlan', () => {
+  it('describes each step with its time and direction', () => {
     const text = describePlan(plan(base), kinds);
     assert.equal(
       text,
@@ -34,7 +34,7 @@ time      at most 1m of lab time until ready, then at most 9m25s
     );
   });
 
-  it('names ends for carrier and for what acts in nodes', () => {
+  it('names the endpoints of carrier faults and node faults', () => {
     const carrier = changed(
       'black-hole: { link: dci, toward: west }',
       'carrier-loss: { end: "sw-b:eth1" }',
@@ -58,7 +58,7 @@ time      at most 1m of lab time until ready, then at most 9m25s
     }
   });
 
-  it('has a line for each form of expectation', () => {
+  it('has a line for each form of check', () => {
     const text = describePlan(
       plan(
         `${base}  - { eventually: users-a.ok, of: deaf.end, within: 5s, hold: 2s }

@@ -63,8 +63,8 @@ function reachedBy(from: number, { links, blocked }: Case): ReadonlySet<number> 
   return reached;
 }
 
-describe('who is cut from whom', () => {
-  it('is what a walk from each node finds', () => {
+describe('Reachability', () => {
+  it('matches a separate search from each node', () => {
     fc.assert(
       fc.property(cases, (lab) => {
         const nodes = Array.from({ length: lab.size }, (_, i) => ({ name: String(i) }));

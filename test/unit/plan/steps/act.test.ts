@@ -25,14 +25,14 @@ timeline:
   };
 }
 
-describe('the command line of an act', () => {
+describe('the command line of an action', () => {
   for (const [written, argv] of [
     ['[sh, -c, \'test "$$HOME" = $$(id)\']', ['sh', '-c', 'test "$HOME" = $(id)']],
     ['[ping, -c, $n, $who]', ['ping', '-c', '3', 'a']],
     ['[sleep, $t in s]', ['sleep', '1.5']],
     ['[sleep, 2 * $t]', ['sleep', '3s']],
   ] as const) {
-    it(`is read as that of a fault: ${written}`, () => {
+    it(`is parsed like that of a fault: ${written}`, () => {
       const { fault, act } = planned(written);
       assert.deepEqual(act, argv);
       assert.deepEqual(fault, argv);
@@ -43,7 +43,7 @@ describe('the command line of an act', () => {
     ['[sh, -c, \'test "$HOME" = x\']', /unknown parameter '\$HOME'/],
     ["['']", /the program name must not be empty/],
   ] as const) {
-    it(`is refused as that of a fault: ${written}`, () => {
+    it(`is rejected like that of a fault: ${written}`, () => {
       assert.throws(
         () => planned(written),
         ({ problems }: ChaosError) => {
@@ -60,7 +60,7 @@ describe('the command line of an act', () => {
     });
   }
 
-  it('has one mistake where its limit has no unit', () => {
+  it('reports one problem for a timeout without a unit', () => {
     const text =
       'name: s\nlab: l\ntimeline:\n  - { id: a, at: 1s, act: { as: a, argv: [x], within: 5 } }\n';
     assert.throws(

@@ -8,8 +8,8 @@ const acting = changed(
 );
 const guarded = changed('for: 5m', 'for: 5m, guard: { when: gw.masters > 1, for: 2s, then: stop }');
 
-describe('plan: acts', () => {
-  it('are commands of nodes, and last as long as these, which only the run knows', () => {
+describe('planned actions', () => {
+  it('run a command in a node, and end when it exits', () => {
     const step = plan(acting).steps.find(({ id }) => id === 'bursts');
     assert.deepEqual(step?.act, {
       node: 'fw-a', argv: ['systemctl', 'stop', 'vrrp'], rc: 3, withinNs: 10e9,
@@ -19,19 +19,19 @@ describe('plan: acts', () => {
     assert.match(step.describe, /run on fw-a: systemctl stop vrrp, expecting exit code 3/);
   });
 
-  it('are followed by what follows their end', () => {
+  it('make dependent steps wait for their actual end', () => {
     const step = plan(acting).steps.find(({ id }) => id === 'flapping');
     assert.deepEqual(step?.starts, { type: 'edge', of: 'bursts', edge: 'end', offsetNs: 20e9 });
   });
 
-  it('have no part in the windows of faults', () => {
+  it('are not part of fault windows', () => {
     const windows = plan(acting).measures.map(({ name }) => name);
     assert.deepEqual(windows, ['dual-master[flapping]', 'dual-master[deaf]']);
   });
 });
 
-describe('plan: guards', () => {
-  it('are conditions of a step, which may then end sooner', () => {
+describe('planned guards', () => {
+  it("let a step end early", () => {
     const { steps } = plan(guarded);
     const step = steps.find(({ id }) => id === 'bursts');
     assert.deepEqual(step?.ends, { type: 'guard' });
@@ -42,14 +42,14 @@ describe('plan: guards', () => {
     assert.deepEqual(next?.starts, { type: 'edge', of: 'bursts', edge: 'end', offsetNs: 20e9 });
   }); // prettier-ignore
 
-  it('are signals that checks can read', () => {
+  it("publish signals that checks can read", () => {
     const text = guarded.replace('always: gw.masters <= 1', 'never: guard.bursts').replace(/, budget:.*$/m, ' }');
     assert.equal(plan(text).checks[0]?.text, 'guard.bursts');
     const unknown = text.replace('guard.bursts', 'guard.flapping');
     assert.match(errorOf(unknown).problems[0]?.message ?? '', /unknown signal 'guard\.flapping'/);
   }); // prettier-ignore
 
-  it('have names of their own', () => {
+  it("need unique names", () => {
     const twice = guarded.replace('for: 45s', 'for: 45s, guard: { name: bursts, when: gw.masters > 1, then: heal }');
     assert.match(errorOf(twice).problems[0]?.message ?? '', /duplicate guard name 'bursts'/);
   }); // prettier-ignore

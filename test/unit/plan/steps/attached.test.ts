@@ -61,8 +61,8 @@ function refusalOf(fault: string): string {
   return '';
 }
 
-describe('a plan for a lab that runs already', () => {
-  it('takes what can be done where frames leave a node, whatever the images are', () => {
+describe('a plan for an existing lab', () => {
+  it('accepts faults that can be applied inside a node, with any image', () => {
     for (const fault of [
       'impair: { link: a~b, loss: 30%, duplicate: 1% }',
       'impair: { link: a~b, toward: b, delay: 20ms }',
@@ -74,7 +74,7 @@ describe('a plan for a lab that runs already', () => {
       assert.equal(refusalOf(fault), '', fault);
   });
 
-  it('refuses by name what nodes cannot do to themselves', () => {
+  it('rejects faults that need control from outside a node, and names them', () => {
     for (const [fault, why] of [
       [
         'carrier-loss: { link: a~b }',
@@ -105,7 +105,7 @@ describe('a plan for a lab that runs already', () => {
       assert.match(refusalOf(fault), why, fault);
   });
 
-  it('keeps a root qdisc of somebody else: what needs another is refused, what does not is not', () => {
+  it('keeps an existing root qdisc, and rejects only faults that need to replace it', () => {
     assert.equal(
       refusalOf('impair: { link: a~b, toward: a, delay: 20ms }'),
       "step 'one': in lab 'pair', impair needs a qdisc on b:eth1 (link a~b): b:eth1 has a root qdisc of its own (htb 1:), which is kept",
@@ -113,14 +113,14 @@ describe('a plan for a lab that runs already', () => {
     assert.equal(refusalOf('impair: { link: a~b, toward: a, loss: 20% }'), '');
   });
 
-  it('refuses links that are not what the file says', () => {
+  it('rejects faults on a link to a node that is not a container', () => {
     assert.match(
       refusalOf('black-hole: { link: a~sw }'),
       /cannot be applied to link a~sw: sw is no container/,
     );
   });
 
-  it('says what it cannot give', () => {
+  it('describes its limitations', () => {
     const text = describePlan(planOf('black-hole: { link: a~b }'));
     assert.match(
       text,

@@ -23,8 +23,8 @@ function late(...classes: readonly string[]): string {
   return `faults: [${faults.join(', ')}]`;
 }
 
-describe('faults that are in force at one moment', () => {
-  it('may be of four classes, in as many steps as one likes', () => {
+describe('concurrent faults', () => {
+  it('allows four traffic classes in any number of steps', () => {
     const steps = ['arp', 'icmp', 'tcp', 'udp', 'udp', 'arp'];
     const timeline = steps.map(
       (name, k) => `id: s${String(k)}, at: ${String(k)}s, for: 1m, ${late(name)}`,
@@ -32,7 +32,7 @@ describe('faults that are in force at one moment', () => {
     assert.deepEqual(problemsOf(...timeline), []);
   });
 
-  it('may not be of five classes, though any two steps go together: each is named', () => {
+  it('rejects five classes even if each pair of steps is compatible, and names each step', () => {
     const [problem, ...more] = problemsOf(
       `id: one, at: 1s, for: 10s, ${late('arp', 'icmp')}`,
       `id: two, at: 2s, for: 10s, ${late('tcp', 'udp')}`,
@@ -47,7 +47,7 @@ describe('faults that are in force at one moment', () => {
     assert.deepEqual([problem.position.line, more], [8, []]);
   });
 
-  it('may be of five classes in turn', () => {
+  it('allows five classes at different times', () => {
     const problems = problemsOf(
       `id: one, at: 1s, for: 10s, ${late('arp', 'icmp')}`,
       `id: two, at: 2s, for: 10s, ${late('tcp', 'udp')}`,
@@ -56,7 +56,7 @@ describe('faults that are in force at one moment', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('may be of five classes where flaps miss each other', () => {
+  it('allows five classes if their flaps never overlap', () => {
     const flap = 'for: 10s, flap: { on: 1s, off: 3s }';
     const steps = ['arp, icmp', 'tcp, udp', 'vrrp, ospf'].map(
       (classes, k) =>
@@ -73,7 +73,7 @@ describe('faults that are in force at one moment', () => {
     );
   });
 
-  it('says each of several things that do not go together', () => {
+  it('reports each of several conflicts', () => {
     const model = 'impair: { link: dci, loss: { gemodel: { p: 5%, r: 20% } } }';
     const problems = problemsOf(
       `id: one, at: 1s, for: 10s, ${model}`,
@@ -86,7 +86,7 @@ describe('faults that are in force at one moment', () => {
     );
   });
 
-  it('are also those whose time only the run will know', () => {
+  it('includes steps that are timed at run time', () => {
     const live = (id: string, after: string, ...classes: string[]): string =>
       `id: ${id}, after: ${after}, for: 10s, ${late(...classes)}`;
     const first = `id: first, at: 1s, until: { that: a.ok, at-most: 20s }, ${late('arp', 'icmp')}`;
@@ -102,7 +102,7 @@ describe('faults that are in force at one moment', () => {
     assert.deepEqual(problems(live('later', 'first', 'vrrp')), []);
   });
 
-  it('are not the repetitions of what a signal triggers', () => {
+  it('does not treat repetitions of a triggered step as concurrent', () => {
     const probes = 'probes: { a: { icmp: { from: client-a, to: server } } }';
     const problems = (every: string): readonly Problem[] =>
       problemsOf(

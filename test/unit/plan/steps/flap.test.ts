@@ -35,20 +35,20 @@ function distance(values: readonly number[], below: (x: number) => number): numb
 /** of 1000 that are right, one is beyond it */
 const KOLMOGOROV = 1.95;
 
-describe('plan: random flaps', () => {
-  it('are exponential', () => {
+describe('random flaps', () => {
+  it('follow an exponential distribution', () => {
     const { on, off } = lengths('exp(2s)', 'exp(4s)');
     assert.ok(on.length > 10_000);
     assert.ok(distance(on, (x) => 1 - Math.exp(-x / 2)) < KOLMOGOROV);
     assert.ok(distance(off, (x) => 1 - Math.exp(-x / 4)) < KOLMOGOROV);
   });
 
-  it('are uniform', () => {
+  it('follow a uniform distribution', () => {
     const { on } = lengths('uniform(1s, 3s)', '1s');
     assert.ok(distance(on, (x) => (x - 1) / 2) < KOLMOGOROV);
   });
 
-  it('are normal', () => {
+  it('follow a normal distribution', () => {
     const { on } = lengths('normal(5s, 1s)', '1s');
     const deviation = Math.sqrt(mean(on.map((x) => (x - mean(on)) ** 2)));
     assert.ok(Math.abs(mean(on) - 5) < 4 / Math.sqrt(on.length));
@@ -57,23 +57,23 @@ describe('plan: random flaps', () => {
     assert.ok(Math.abs(within - 0.6827) < 4 * Math.sqrt((0.6827 * 0.3173) / on.length));
   });
 
-  it('are Pareto', () => {
+  it('follow a Pareto distribution', () => {
     const { on } = lengths('pareto(1s, 3)', '1s');
     assert.ok(distance(on, (x) => 1 - x ** -3) < KOLMOGOROV);
   });
 
-  it('may have one side fixed, and parameters', () => {
+  it('accept one fixed period, and parameters', () => {
     const { on, off } = lengths('exp($advert)', '4 * $advert');
     assert.ok(Math.abs(mean(on) - 1) < 0.05);
     assert.deepEqual(new Set(off.map((x) => Math.round(x * 1e3))), new Set([4000]));
   });
 
-  it('are the same for a seed, others for another', () => {
+  it('are determined by the seed', () => {
     assert.deepEqual(lengths('exp(2s)', '1s', 7), lengths('exp(2s)', '1s', 7));
     assert.notDeepEqual(lengths('exp(2s)', '1s', 7), lengths('exp(2s)', '1s', 8));
   });
 
-  it('stay within the window and end off', () => {
+  it('stay within the window and end cleared', () => {
     for (let seed = 0; seed < 50; seed++) {
       const text = changed('on: 2s, off: 4s', 'on: exp(20s), off: exp(1s)');
       const step = plan(text, { seed }).steps.find(({ id }) => id === 'flapping');
@@ -90,8 +90,8 @@ describe('plan: random flaps', () => {
   }); // prettier-ignore
 });
 
-describe('plan: repetitions and faults together', () => {
-  it('cut[1] to cut[5], each a window of its own', () => {
+describe('repeated steps and steps with several faults', () => {
+  it("gives each repetition a separate window", () => {
     const text = changed('for: 45s', 'for: 5s, times: 5, every: 20s').replace('measure:', 'measure:\n  each: { time: gw.masters > 1, during: "deaf[3] + 2s" }').replace('during: "deaf[3] + 2s"', "during: 'deaf[3] + 2s'");
     const made = plan(text);
     const ids = made.steps.map(({ id }) => id).filter((id) => id.startsWith('deaf'));
@@ -101,7 +101,7 @@ describe('plan: repetitions and faults together', () => {
     assert.deepEqual(starts.map((s) => s - (starts[0] ?? 0)), [0, 20, 40, 60, 80]);
   }); // prettier-ignore
 
-  it('faults: one step, one window', () => {
+  it("gives all faults of a step one window", () => {
     const text = changed('black-hole: { link: dci, toward: west }', 'faults: [{ impair: { link: dci, delay: 5ms } }, { black-hole: { end: "fw-a:eth1" } }]');
     const step = plan(text).steps.find(({ id }) => id === 'deaf');
     assert.deepEqual(step?.faults.map(({ kind }) => kind), ['impair', 'black-hole']);

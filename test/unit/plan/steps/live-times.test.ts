@@ -13,8 +13,8 @@ const triggered = changed(
   'when: { that: gw.masters == 2, hold: 1s, after: 10s, at-most: 30s }, for: 5m',
 );
 
-describe('plan: steps that only the run can time', () => {
-  it('count from a trigger, and come no later than its limit', () => {
+describe('steps that are timed at run time', () => {
+  it('count from their trigger, and start no later than its timeout', () => {
     const bursts = steps(triggered).get('bursts');
     assert.ok(bursts?.starts?.type === 'when');
     const { armed, holdNs, atMostNs, conditions } = bursts.starts;
@@ -28,19 +28,19 @@ describe('plan: steps that only the run can time', () => {
     assert.deepEqual(bursts.latest, { startNs: 40 * S, endNs: 340 * S });
   });
 
-  it('count from an edge of such a step', () => {
+  it("can count from a boundary of a triggered step", () => {
     const flapping = steps(triggered).get('flapping');
     assert.deepEqual(flapping?.starts, { type: 'edge', of: 'bursts', edge: 'end', offsetNs: 20 * S });
     assert.deepEqual(flapping.latest, { startNs: 360 * S, endNs: 420 * S });
     assert.deepEqual(flapping.active[1], { fromNs: 6 * S, toNs: 8 * S });
   }); // prettier-ignore
 
-  it('come after those of which the plan knows the time', () => {
+  it('are sorted after steps with fixed times', () => {
     const text = triggered.replace('after: flapping + 30s', 'at: 100s');
     assert.deepEqual([...steps(text).keys()], ['deaf', 'bursts', 'flapping']);
   });
 
-  it('give each repetition its distance from the first', () => {
+  it("time each repetition relative to the first", () => {
     const text = triggered.replace('after: bursts + 20s, for: 1m', 'after: bursts, for: 10s, times: 3, every: 20s');
     const third = steps(text).get('flapping[3]');
     assert.deepEqual(third?.starts, { type: 'edge', of: 'flapping[1]', edge: 'start', offsetNs: 0 });
@@ -49,7 +49,7 @@ describe('plan: steps that only the run can time', () => {
     assert.deepEqual(deaf?.starts, { type: 'edge', of: 'flapping[3]', edge: 'end', offsetNs: 30 * S });
   }); // prettier-ignore
 
-  it('end when a condition holds, at the latest in their time', () => {
+  it("end when a condition is true, or at their timeout", () => {
     const text = changed('for: 5m', 'until: { that: users-a.ok, hold: 2s, at-most: 5m }');
     const bursts = steps(text).get('bursts');
     assert.ok(bursts?.ends?.type === 'condition');
@@ -58,21 +58,21 @@ describe('plan: steps that only the run can time', () => {
     assert.deepEqual(flapping?.starts, { type: 'edge', of: 'bursts', edge: 'end', offsetNs: 20 * S });
   }); // prettier-ignore
 
-  it('of which only the end is unknown are a start that is known', () => {
+  it('keep a fixed start if only their end is unknown', () => {
     const text = changed('for: 5m', 'until: { that: users-a.ok, at-most: 5m }');
     const flapping = steps(text.replace('after: bursts + 20s', 'at: bursts.start + 20s'));
     assert.deepEqual(flapping.get('flapping')?.starts, undefined);
     assert.equal(flapping.get('flapping')?.startNs, 40 * S);
   });
 
-  it('may be what another one ends with', () => {
+  it("can determine the end of another step", () => {
     const text = triggered.replace('for: 45s', 'until: bursts.end + 5s').replace('after: flapping + 30s', 'at: 1s');
     const deaf = steps(text).get('deaf');
     assert.deepEqual(deaf?.ends, { type: 'edge', of: 'bursts', edge: 'end', offsetNs: 5 * S });
     assert.deepEqual([deaf.startNs, deaf.endNs], [S, 345 * S]);
   }); // prettier-ignore
 
-  it('bound how long the run can take, and are watched for as long as their checks ask', () => {
+  it('bound the length of the run, including the windows of their checks', () => {
     const { longestNs, watchUntilNs } = plan(triggered);
     // deaf ends 30 s + 45 s after flapping at the latest; recovery 90 s
     assert.equal(longestNs, (420 + 30 + 45 + 90) * S);
@@ -81,14 +81,14 @@ describe('plan: steps that only the run can time', () => {
     assert.equal(plan(late).longestNs, (340 + 600) * S);
   });
 
-  it('end the baseline, whichever comes first', () => {
+  it('end the baseline when the first one starts', () => {
     const text = triggered.replace('during: bursts + 10s', 'during: baseline');
     const [check] = plan(text).checks;
     assert.ok(check?.form === 'always');
     assert.deepEqual(check.during.to, { of: 'baseline', edge: 'end', offsetNs: 0 });
   });
 
-  it('are refused beside what they might not go with, and not beside what they follow', () => {
+  it('conflict with incompatible steps that may overlap, but not with steps that they follow', () => {
     const model = (text: string): string =>
       text
         .replace('delay: 20ms, loss: $loss', 'model: { p: 1% }')

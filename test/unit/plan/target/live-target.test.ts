@@ -19,8 +19,8 @@ function picks(text: string, seed: number): string[] {
     .flatMap(({ faults }) => faults.map(({ picked }) => picked?.[0]?.names.join(' ') ?? ''));
 }
 
-describe('plan: targets that a signal names', () => {
-  it('are worked out for every value that names a node', () => {
+describe('signal-selected targets', () => {
+  it('are resolved for every value that names a node', () => {
     const { live, target: none } = faultWith('end: { now: gw.master }');
     assert.deepEqual(none, { directions: [], endpoints: [] });
     assert.deepEqual([live?.key, live?.signal], ['end', 'gw.master']);
@@ -31,7 +31,7 @@ describe('plan: targets that a signal names', () => {
     );
   });
 
-  it('may be ports of the node that the signal is about', () => {
+  it("can be ports of the node in the signal's path", () => {
     const { live } = faultWith('link: { now: gw.sw-a.root-port }');
     const links = Object.entries(live?.choices ?? {}).map(([value, { directions }]) => {
       return `${value}: ${directions[0]?.link ?? ''}`;
@@ -39,17 +39,17 @@ describe('plan: targets that a signal names', () => {
     assert.deepEqual(links, ['eth1: dci', 'eth2: fw-a~sw-a']);
   });
 
-  it('may say the direction only', () => {
+  it("can select only the direction", () => {
     const { live } = faultWith('link: dci, toward: { now: gw.master }');
     const ways = Object.values(live?.choices ?? {}).map(({ directions }) => directions[0]?.direction);
     assert.deepEqual(ways, ['b>a', 'a>b']);
   }); // prettier-ignore
 });
 
-describe('plan: targets that chance picks', () => {
+describe('randomly picked targets', () => {
   const one = 'link: { pick: 1, of: [dci, fw-a~sw-a, fw-b~sw-b] }';
 
-  it('are among those that are given, and resolved as they would be', () => {
+  it("come from the given list, and resolve like fixed targets", () => {
     const { picked, target: found } = faultWith(one);
     const [name = ''] = picked?.[0]?.names ?? [];
     assert.ok(['dci', 'fw-a~sw-a', 'fw-b~sw-b'].includes(name));
@@ -57,13 +57,13 @@ describe('plan: targets that chance picks', () => {
     assert.equal(picked?.[0]?.of, 3);
   }); // prettier-ignore
 
-  it('are the same for a seed, and anew for each window', () => {
+  it('are determined by the seed, and picked again for each window', () => {
     assert.deepEqual(picks(one, 1), picks(one, 1));
     assert.notDeepEqual(picks(one, 1), picks(one, 2));
     assert.equal(new Set(picks(one, 1)).size, 3);
   });
 
-  it('are as many as asked for, each once, in the order in which they are given', () => {
+  it('have the requested count, without duplicates and in their original order', () => {
     const two = picks('link: { pick: 2, of: [dci, fw-a~sw-a, fw-b~sw-b] }', 1);
     const possible = ['dci fw-a~sw-a', 'dci fw-b~sw-b', 'fw-a~sw-a fw-b~sw-b'];
     assert.deepEqual([...new Set(two)].sort(), possible);
@@ -71,12 +71,12 @@ describe('plan: targets that chance picks', () => {
     assert.equal(picked?.[0]?.names.length, 3);
   });
 
-  it('may come from a group', () => {
+  it('can come from a group', () => {
     const names = new Set(picks('end: { pick: 1, of: fw }', 3));
     assert.deepEqual([...names].sort(), ['fw-a', 'fw-b']);
   });
 
-  it('may be a number of a parameter', () => {
+  it('can take their count from a parameter', () => {
     const { picked } = faultWith('link: { pick: $n, of: [dci, fw-a~sw-a, fw-b~sw-b] }');
     assert.equal(picked?.[0]?.names.length, 3);
   });

@@ -12,7 +12,7 @@ function target(written: string, kind = 'black-hole'): readonly string[] {
 
 const both = (link: string): readonly string[] => [`${link} a>b`, `${link} b>a`];
 
-describe('plan/target', () => {
+describe('resolveTarget', () => {
   const cases: readonly (readonly [string, readonly string[]])[] = [
     ['link: dci', both('dci')],
     ['link: sw-a~sw-b', both('dci')],
@@ -45,18 +45,18 @@ describe('plan/target', () => {
     it(written, () => assert.deepEqual([...target(written)].sort(), [...want].sort()));
   }
 
-  it('carrier belongs to an end: the direction that enters there', () => {
+  it('maps a carrier fault on an end to the direction that enters there', () => {
     assert.deepEqual(target('link: dci', 'carrier-loss'), both('dci'));
     assert.deepEqual(target('end: "sw-b:eth1"', 'carrier-loss'), ['dci b>a']);
   });
 
-  it('what acts in nodes has endpoints', () => {
+  it('resolves an interface fault to endpoints', () => {
     assert.deepEqual(target('link: dci', 'admin-down'), ['sw-a:eth1', 'sw-b:eth1']);
     assert.deepEqual(target('end: fw-a', 'admin-down'), ['fw-a:eth1']);
     assert.deepEqual(target('node: [fw-a, fw-b]', 'admin-down'), ['fw-a:eth1', 'fw-b:eth1']);
   });
 
-  it('what acts on nodes has nodes, in the order of the lab, and all their wires', () => {
+  it('resolves a node fault to nodes in lab order, with all their links', () => {
     const text = changed(
       'black-hole: { link: dci, toward: west }',
       'node-pause: { node: [client-a, fw-a, fw-a] }',
@@ -76,7 +76,7 @@ describe('plan/target', () => {
     ['node: fw-a, link: dci', 'black-hole', /'black-hole' has both 'node' and 'link'/],
     ['node: fw-a, toward: fw-a', 'black-hole', /'black-hole' has both 'node' and 'toward'/],
   ] as const) {
-    it(`${kind} { ${written} } is refused`, () => {
+    it(`rejects ${kind} { ${written} }`, () => {
       const line = `${kind}: ${written === '{}' ? '{}' : `{ ${written} }`}`;
       const { problems } = errorOf(changed('black-hole: { link: dci, toward: west }', line));
       assert.match(problems.map((problem) => problem.message).join('; '), message);

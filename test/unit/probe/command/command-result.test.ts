@@ -15,7 +15,7 @@ async function evaluate(
   return evaluateCommand(result, { exit: 0, ...params });
 }
 
-describe('probe/command/command-result', () => {
+describe('evaluateCommand', () => {
   it('reports the exit code and the end of the output of a failure', async () => {
     const failure = await evaluate('seq 1000; echo no quorum >&2; exit 3');
     assert.equal(failure?.problem, 'exit');
@@ -80,7 +80,7 @@ describe('probe/command/command-result', () => {
     ['^[^l]*$', 'truncated'],
     ['^(?![^]*last)', 'truncated'],
   ]) {
-    it(`gives ${problem ?? 'success'} for 2 MB of output and expect: ${String(expect)}`, async () => {
+    it(`returns ${problem ?? 'success'} for 2 MB of output and expect: ${String(expect)}`, async () => {
       assert.equal((await evaluate(long, { expect }))?.problem, problem);
       assert.equal((await evaluate(`(${long}) >&2`, { expect }))?.problem, problem);
     });

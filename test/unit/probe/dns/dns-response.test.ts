@@ -18,7 +18,7 @@ function patched(message: Buffer, at: number, value: number): Buffer {
   return copy;
 }
 
-describe('probe/dns/dns-response', () => {
+describe('evaluateDnsResponse', () => {
   it('returns the address', () => {
     assert.deepEqual(evaluateDnsResponse(answer), {
       id: 7,
@@ -39,12 +39,12 @@ describe('probe/dns/dns-response', () => {
     ['an echo of the query', query, 'not-understood'],
     ['text', Buffer.from('hello'), 'not-understood'],
   ] as const) {
-    it(`gives ${problem} for ${name}`, () => {
+    it(`returns ${problem} for ${name}`, () => {
       assert.equal(evaluateDnsResponse(message).result.problem, problem);
     });
   }
 
-  it('has no share of clients while a lookup has no result', () => {
+  it('reports an unknown client ratio while a lookup has no result', () => {
     const caches = new ClientCaches({ clients: 1, cache: 'none' });
     const moved = () => caches.shareOf(({ address, firstAddress }) => address !== firstAddress);
     caches.store(0, 0, { address: '192.0.2.1', ttlS: 0 });

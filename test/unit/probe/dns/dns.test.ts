@@ -10,8 +10,8 @@ import { ClientCaches } from '../../../../src/probe/dns/client-caches.ts';
 import { dns } from '../../../../src/probe/dns/dns.ts';
 import { refusalOf } from '../../../contract/probe-contract.ts';
 
-describe('probe/dns', () => {
-  it('reads an address from a whole answer only', () => {
+describe('dns probe', () => {
+  it('reads an address only from a complete response', () => {
     const query = addressQuery(7, 'www.example.com.', 'A');
     const question = readQuestion(query);
     const answer = withTtl(addressAnswer(query, question, '10.0.0.1', 5), 30);
@@ -22,7 +22,7 @@ describe('probe/dns', () => {
     }
   });
 
-  it('loses an expired address by a failed lookup, but not a fresh one by an older lookup', () => {
+  it('drops an expired address after a failed lookup, but keeps a fresh one when an older lookup fails', () => {
     const caches = new ClientCaches({ clients: 1, cache: 'ttl' });
     const served = () => caches.shareOf(({ address }) => address !== undefined);
     assert.equal(served(), null);
@@ -33,7 +33,7 @@ describe('probe/dns', () => {
     assert.deepEqual([served(), caches.expiredAt(7e9)], [0, [0]]);
   });
 
-  it('refuses what no lookup can be', () => {
+  it('rejects invalid names, mismatched record types and excessive lookup rates', () => {
     const says = (more: object) =>
       refusalOf(dns, { from: 'client-a', to: 'server', name: 'www.test', ...more });
     assert.match(says({ name: 'www..test' }), /domain name/);

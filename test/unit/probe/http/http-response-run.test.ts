@@ -31,7 +31,7 @@ const OK = 'HTTP/1.1 200 OK';
 const encoded = (coding: string): string => `${OK}\r\nContent-Encoding: ${coding}`;
 const after = (megabytes: number): string => `${' '.repeat(megabytes * 2 ** 20)}leader`;
 
-describe('probe/http/http-response-run', () => {
+describe('HTTP response evaluation', () => {
   const cases: readonly [string, string, () => string | Buffer, string | undefined][] = [
     ['a match after 2 MiB', OK, () => after(2), undefined],
     ['a match after the limit', OK, () => after(9), 'truncated'],
@@ -51,7 +51,7 @@ describe('probe/http/http-response-run', () => {
   ]; // prettier-ignore
 
   for (const [name, head, body, problem] of cases) {
-    it(`gives ${problem ?? 'success'} for ${name}`, async () => {
+    it(`returns ${problem ?? 'success'} for ${name}`, async () => {
       assert.equal((await evaluate(head, body()))?.problem, problem);
     });
   }

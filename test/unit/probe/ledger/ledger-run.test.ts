@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import type { WatchContext } from '../../../../src/observe/watch.ts';
 import { ledgerOf, startLedger } from '../../../../src/probe/ledger/ledger-run.ts';
 
-describe('probe/ledger/ledger-run', () => {
-  it('keeps records apart from those of an earlier run that a container still has', () => {
+describe('ledger probe runtime', () => {
+  it('uses a unique key in containers, which may hold records of an earlier run', () => {
     const container = { docker: 'unix:///run/docker.sock', id: 'abc' };
     const [first, second] = [1, 2].map(() => ledgerOf('orders', [{}, { container }]));
     assert.notEqual(first, second);
     assert.match(first, /^orders-[\w-]+$/);
   });
 
-  it('names them alike in labs that begin with nothing, so that a run gives the same bytes again', () => {
+  it('uses the probe ID as the key in fresh labs, so that runs are identical', () => {
     assert.equal(ledgerOf('orders', [{}, {}]), 'orders');
   });
 
-  it('does not go on being well while its client has no power', async () => {
+  it('sets ok to false while the client is powered off', async () => {
     const S = 1e9;
     let now = 0;
     const bodies: (() => void)[] = [];
@@ -37,7 +37,7 @@ describe('probe/ledger/ledger-run', () => {
     assert.equal(signals['orders.told["c"]'], null);
   });
 
-  describe('in a lab that runs on', () => {
+  describe('in an existing lab', () => {
     type Step = Parameters<WatchContext['journal']>[0];
 
     async function journaled(keep: boolean): Promise<readonly Step[]> {
@@ -61,7 +61,7 @@ describe('probe/ledger/ledger-run', () => {
       return steps;
     }
 
-    it('writes down what removes its records before the first of them, unless they are to stay', async () => {
+    it('journals the removal of its records before the first write, unless keep is set', async () => {
       const [step, ...more] = await journaled(false);
       assert.equal(more.length, 0);
       const undo = step?.undo;

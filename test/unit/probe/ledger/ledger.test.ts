@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { ledger } from '../../../../src/probe/ledger/ledger.ts';
 import { refusalOf } from '../../../contract/probe-contract.ts';
 
-describe('probe/ledger/ledger', () => {
-  it('has a client in each node, and each of them knows whom to write to', () => {
+describe('ledger probe', () => {
+  it('requires one client per node and a valid target for each client', () => {
     const both = { store: 'etcd', from: ['client-a', 'fw-a'], to: 'server' };
     const says = (more: object): string => refusalOf(ledger, { ...both, ...more });
     assert.equal(says({}), '');

@@ -4,11 +4,11 @@ import { matrix, pairsOf } from '../../../../src/probe/matrix/matrix.ts';
 import { matricesOf } from '../../../../src/report/html/matrices.ts';
 import { refusalOf } from '../../../contract/probe-contract.ts';
 
-describe('probe/matrix', () => {
+describe('matrix probe', () => {
   const params = { from: ['a', 'b'], to: 'c' };
   const pairs = pairsOf('mesh', params);
 
-  it('waits for every pair, and puts a loss that was known late before a later arrival', () => {
+  it('waits for every pair, and orders a late-detected loss before a later arrival', () => {
     const said = [];
     const account = new MatrixAccount('mesh', pairs, 10, (path, value, _, since) => {
       if (path === 'mesh.cut') said.push([since, value]);
@@ -26,7 +26,7 @@ describe('probe/matrix', () => {
     ]);
   });
 
-  it('gives the report the time for which each pair was cut off', () => {
+  it('reports how long each pair was unreachable', () => {
     const plan = { probes: [{ id: 'mesh', kind: 'matrix', params }] };
     const histories = new Map([
       [
@@ -41,7 +41,7 @@ describe('probe/matrix', () => {
     );
   });
 
-  it('refuses a node alone, and addresses that fit no pair', () => {
+  it('rejects a single node, and addresses that match no pair', () => {
     const from = ['client-a', 'server'];
     assert.match(refusalOf(matrix, { from: 'server' }), /0 pairs/);
     assert.match(refusalOf(matrix, { from, addresses: { 'fw-a': '10.0.0.1' } }), /not a receiver/);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { untilDecided } from '../../../../src/probe/packets/account-run.ts';
 
-describe('probe/packets/account-run', () => {
+describe('waitUntilDecided', () => {
   const S = 1e9;
   /** every look takes a second */
   const clock = () => {
@@ -9,14 +9,14 @@ describe('probe/packets/account-run', () => {
     return { room: { now: () => (now += S) }, signal: new AbortController().signal, at: () => now };
   };
 
-  it('waits for what is on its way', async () => {
+  it('waits for packets in flight', async () => {
     const context = clock();
     const isDecidedTo = (): boolean => context.at() >= 12 * S;
     await untilDecided({ isDecidedTo, timeoutNs: 2 * S }, 10 * S, context);
     assert.equal(context.at(), 12 * S);
   });
 
-  it('gives up when nothing can come any more', async () => {
+  it('gives up when no packet can arrive any more', async () => {
     const context = clock();
     await untilDecided({ isDecidedTo: () => false, timeoutNs: 2 * S }, 10 * S, context);
     assert.equal(context.at(), 13 * S);

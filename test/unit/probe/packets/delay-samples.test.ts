@@ -11,7 +11,7 @@ function atRate(rate: number, delayOf: (i: number) => number | null) {
   }));
 }
 
-describe('probe/packets/delay-samples', () => {
+describe('delay encoding', () => {
   it('keeps every send time, every loss, and every delay to 1 % plus 1 µs', () => {
     const delay = fc.option(fc.integer({ min: 0, max: 600e9 }));
     fc.assert(

@@ -65,8 +65,8 @@ function start(options: Partial<AccountOptions> = {}): { account: PacketAccount;
 const steps = (from: readonly Step[]): readonly (readonly [boolean, number])[] =>
   from.map((step) => [step.value, step.sentMs] as const);
 
-describe('PacketAccount', () => {
-  it('answers each packet from its time of sending, in order', () => {
+describe('PacketTracker', () => {
+  it('publishes the result of each packet at its send time, in order', () => {
     const { account, seen } = start();
     account.add(batch(0, [0, 100, 200, 300], [[0, 10], [1, 110], [3, 310]], 400)); // prettier-ignore
     // packet 2 may still come: neither it nor 3 is judged
@@ -78,7 +78,7 @@ describe('PacketAccount', () => {
     ]);
   });
 
-  it('counts what was sent a little before its second in that second', () => {
+  it('counts a packet that is sent slightly early in the second in which it was due', () => {
     const { account, seen } = start({ earlyNs: 2 * MS });
     const sentMs = [1000.4, 1999.6, 3000.1, 3999.7];
     account.add(batch(0, sentMs, sentMs.map((ms, i) => [i, ms + 5]), 5100)); // prettier-ignore
@@ -87,7 +87,7 @@ describe('PacketAccount', () => {
     assert.equal(seen.decidedSeconds[1]?.delayMeanNs, 5 * MS);
   });
 
-  it('keeps a packet as lost only when its timeout is really over', () => {
+  it('counts a packet as lost only after its timeout has passed', () => {
     const { account, seen } = start();
     account.add(batch(0, [0], [], 1000));
     assert.deepEqual(seen.answeredSteps, []);
@@ -95,7 +95,7 @@ describe('PacketAccount', () => {
     assert.deepEqual(steps(seen.answeredSteps), [[true, 0]]);
   });
 
-  it('takes packets that overtook one another as they are', () => {
+  it('accepts reordered packets', () => {
     const { account, seen } = start();
     account.add(batch(0, [0, 10, 20], [[2, 30], [0, 35], [1, 36]], 100)); // prettier-ignore
     account.finish(100 * MS);
@@ -114,7 +114,7 @@ describe('PacketAccount', () => {
     assert.equal(second.delayMaxNs, 10 * MS);
   });
 
-  it('counts a late packet as lost, and as late', () => {
+  it('counts a late packet as both lost and late', () => {
     const { account, seen } = start();
     account.add(batch(0, [0, 10], [[1, 15]], 1100));
     account.add(batch(2, [], [[0, 1500], [0, 1600]], 2000)); // prettier-ignore
@@ -125,7 +125,7 @@ describe('PacketAccount', () => {
     assert.equal(second?.knownMs, 3000);
   });
 
-  it('counts a packet that comes late within one report as late, too', () => {
+  it('counts a packet as late when it is sent and received in the same report', () => {
     const { account, seen } = start();
     account.add(batch(0, [0], [[0, 1200]], 1300));
     assert.deepEqual(steps(seen.answeredSteps), [[false, 0]]);
@@ -133,7 +133,7 @@ describe('PacketAccount', () => {
     assert.equal(seen.closedSeconds[0]?.late, 1);
   });
 
-  it('has a packet lost at once when it could not be sent', () => {
+  it('counts a packet as lost immediately when sending fails', () => {
     const { account, seen } = start();
     account.add(batch(0, [0, 10, 20], [[0, 1], [2, 21]], 30, [1])); // prettier-ignore
     assert.deepEqual(steps(seen.answeredSteps), [[true, 0], [false, 10], [true, 20]]); // prettier-ignore
@@ -141,20 +141,20 @@ describe('PacketAccount', () => {
     assert.deepEqual([seen.closedSeconds[0]?.sent, seen.closedSeconds[0]?.received], [3, 2]);
   });
 
-  it('refuses a report with packets missing before it', () => {
+  it('rejects a report that skips sequence numbers', () => {
     const { account } = start();
     account.add(batch(0, [0], [], 1));
     assert.throws(() => account.add(batch(2, [20], [], 30)), /expected packet 1, but got packet 2/);
   });
 
-  it('ignores numbers that were never sent', () => {
+  it('ignores sequence numbers that were never sent', () => {
     const { account, seen } = start();
     account.add(batch(0, [0], [[7, 5], [4_000_000_000, 6]], 10)); // prettier-ignore
     account.finish(10 * MS);
     assert.deepEqual([seen.closedSeconds[0]?.sent, seen.closedSeconds[0]?.received], [0, 0]);
   });
 
-  it('knows up to when every packet is judged', () => {
+  it('reports the time up to which all packets are evaluated', () => {
     const { account } = start({ timeoutNs: S });
     assert.equal(account.isDecidedTo(0), false);
     account.add(batch(0, [0, 10], [[0, 5]], 20));
@@ -163,7 +163,7 @@ describe('PacketAccount', () => {
     assert.deepEqual([11, 1011, 1012].map((ms) => account.isDecidedTo(ms * MS)), [true, true, false]); // prettier-ignore
   });
 
-  it('takes packets out of the account that might still have arrived at the end', () => {
+  it('excludes packets that are still in flight at the end', () => {
     const { account, seen } = start();
     account.add(batch(0, [0, 500, 600, 700], [[0, 10], [2, 610]], 1200)); // prettier-ignore
     account.finish(1200 * MS);
@@ -172,7 +172,7 @@ describe('PacketAccount', () => {
   });
 });
 
-describe('PacketAccount, ok over a window', () => {
+describe('PacketTracker with a loss window', () => {
   const every100 = Array.from({ length: 40 }, (_, i) => i * 100);
   const window = { windowNs: S, lossBelow: 0.2, timeoutNs: 500 * MS };
   const lose = (lost: readonly number[]): PacketBatch =>
@@ -183,13 +183,13 @@ describe('PacketAccount, ok over a window', () => {
       10_000,
     );
 
-  it('is not known before the first window is full', () => {
+  it('leaves ok unknown until the first window is full', () => {
     const { account, seen } = start(window);
     account.add(lose([]));
     assert.deepEqual(steps(seen.okSteps), [[true, 1000]]);
   });
 
-  it('is false from the packet whose loss brought the window to its limit, until the window is better', () => {
+  it('sets ok to false from the loss that reaches the limit until the window recovers', () => {
     const { account, seen } = start(window);
     // ten packets a window: 10 % is below 20 %, 20 % is not
     account.add(lose([15, 18]));
@@ -198,13 +198,13 @@ describe('PacketAccount, ok over a window', () => {
     assert.equal(seen.okSteps[1]?.knownMs, 10_000);
   });
 
-  it('is a matter of each packet when the window is 0', () => {
+  it('evaluates each packet individually when the window is 0', () => {
     const { account, seen } = start({ ...window, windowNs: 0 });
     account.add(lose([15]));
     assert.deepEqual(steps(seen.okSteps), [[true, 0], [false, 1500], [true, 1600]]); // prettier-ignore
   });
 
-  it('survives the end of the stream', () => {
+  it('keeps ok true when the stream ends with packets in flight', () => {
     const { account, seen } = start(window);
     const received = every100.slice(0, -2).map((ms, i) => [i, ms + 5] as const);
     account.add(batch(0, every100, received, 3_950));
@@ -213,8 +213,8 @@ describe('PacketAccount, ok over a window', () => {
   });
 });
 
-describe('PacketAccount, seconds', () => {
-  it('sums up each second by time of sending', () => {
+describe('PacketTracker per-second statistics', () => {
+  it('groups packets into seconds by send time', () => {
     const { account, seen } = start();
     account.add(batch(0, [900, 1000, 1500], [[0, 940], [1, 1010], [2, 1530]], 1600)); // prettier-ignore
     account.add(batch(3, [2100], [[3, 2101]], 5000)); // prettier-ignore
@@ -226,14 +226,14 @@ describe('PacketAccount, seconds', () => {
     assert.equal(delays.delayMaxNs, 30 * MS);
   });
 
-  it('has no delay where nothing arrived', () => {
+  it('has no delay for a second in which nothing arrived', () => {
     const { account, seen } = start();
     account.add(batch(0, [0], [], 5000));
     const second = seen.closedSeconds[0]!;
     assert.deepEqual([second.sent, second.received, second.delayMeanNs], [1, 0, null]);
   });
 
-  it('knows a second as soon as its last packet is judged, and closes it when no late one is expected', () => {
+  it('decides a second when its last packet is evaluated, and closes it after the wait for late packets', () => {
     const { account, seen } = start();
     account.add(batch(0, [0, 500], [[0, 10], [1, 510]], 900)); // prettier-ignore
     assert.equal(seen.decidedSeconds.length, 0);
@@ -245,14 +245,14 @@ describe('PacketAccount, seconds', () => {
     assert.deepEqual(seen.closedSeconds.map((s) => s.startNs), [0]); // prettier-ignore
   });
 
-  it('shows seconds in which the sender stood still', () => {
+  it('reports seconds in which nothing was sent', () => {
     const { account, seen } = start();
     account.add(batch(0, [500, 3500], [[0, 510], [1, 3510]], 9000)); // prettier-ignore
     assert.deepEqual(seen.decidedSeconds.map((s) => s.sent), [1, 0, 0, 1]); // prettier-ignore
   });
 });
 
-describe('PacketAccount, whatever the network does', () => {
+describe('PacketTracker with random traffic', () => {
   const TIMEOUT_MS = 300;
   const packets = fc.array(
     fc.record({ gapMs: fc.integer({ min: 1, max: 400 }), delaysMs: fc.array(fc.integer({ min: 1, max: 700 }), { maxLength: 3 }) }),
@@ -277,7 +277,7 @@ describe('PacketAccount, whatever the network does', () => {
     });
   }
 
-  it('adds up, and does not depend on how the reports are cut', () => {
+  it('produces consistent totals, regardless of how the reports are split', () => {
     fc.assert(
       fc.property(packets, fc.integer({ min: 50, max: 2000 }), (given, cutEveryMs) => {
         let nowMs = 0;
@@ -307,8 +307,8 @@ describe('PacketAccount, whatever the network does', () => {
   });
 });
 
-describe('PacketAccount, memory and long runs', () => {
-  it('keeps its books over more packets than its ring holds at first', () => {
+describe('PacketTracker in long runs', () => {
+  it('counts correctly beyond the initial capacity of its ring buffer', () => {
     const { account, seen } = start({ windowNs: S });
     const perBatch = 5000;
     for (let i = 0; i < 20; i += 1) {

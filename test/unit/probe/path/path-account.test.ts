@@ -51,19 +51,19 @@ function signalsAfter(
   return [signals['flow.way'], signals['flow.looping']];
 }
 
-describe('probe/path/path-account', () => {
+describe('PathTracker', () => {
   const flood = ['first', 'upper', 'lower', 'last'];
 
-  it('leaves out the copy that came to a blocked port', () => {
+  it('ignores the copy that arrived at a blocked port', () => {
     assert.deepEqual(signalsAfter(flood, { blocked: 'lower' }), ['first > upper > last', false]);
     assert.deepEqual(signalsAfter(flood, { blocked: 'upper' }), ['first > lower > last', false]);
   });
 
-  it('does not guess which of two copies went on, but knows that neither looped', () => {
+  it('does not guess which of two copies was forwarded, but reports that neither looped', () => {
     assert.deepEqual(signalsAfter(flood), [null, false]);
   });
 
-  it('reports the way of a flooded packet at once and waits for its other copies', () => {
+  it('reports the path of a flooded packet immediately and waits for its other copies', () => {
     const next = { completeToNs: 10 };
     assert.deepEqual(signalsAfter(flood, { blocked: 'lower', next }), [
       'first > upper > last',
@@ -100,11 +100,11 @@ describe('probe/path/path-account', () => {
     assert.deepEqual(signalsAfter(['first', 'upper'], { isLost: true }), [undefined, false]);
   });
 
-  it('knows no way of which a part was not seen', () => {
+  it('returns an unknown path when part of it was not seen', () => {
     assert.deepEqual(signalsAfter(['first', 'last']), [null, null]);
   });
 
-  it('knows nothing of a packet sent before the capture overflowed', () => {
+  it('returns unknown for a packet that was sent before the capture overflowed', () => {
     assert.deepEqual(signalsAfter(['first', 'upper', 'last'], { blindToNs: 4 }), [null, null]);
   });
 });

@@ -7,22 +7,22 @@ function textOf(parts: readonly Buffer[], contentType?: string): string {
   return answer.text;
 }
 
-describe('probe/requests/answer-text', () => {
+describe('ResponseText', () => {
   const ready = Buffer.from('{"état":"prêt"}');
 
-  it('is UTF-8, wherever it is cut', () => {
+  it('decodes UTF-8 regardless of chunk boundaries', () => {
     for (let at = 0; at <= ready.length; at += 1) {
       assert.equal(textOf([ready.subarray(0, at), ready.subarray(at)]), '{"état":"prêt"}');
     }
   });
 
-  it('is in the encoding that the server names', () => {
+  it('uses the charset that the server declares', () => {
     const latin1 = Buffer.from('prêt', 'latin1');
     assert.equal(textOf([latin1], 'text/plain; charset="ISO-8859-1"'), 'prêt');
     assert.equal(textOf([ready], 'application/json; charset=no-such'), '{"état":"prêt"}');
   });
 
-  it('shows the bytes of what is no text', () => {
+  it('falls back to raw bytes for binary data', () => {
     assert.match(textOf([Buffer.from([0x4a]), Buffer.from([0xff, 0x0a])]), /^J\xff\n$/u);
   });
 });

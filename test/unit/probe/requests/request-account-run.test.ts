@@ -18,12 +18,12 @@ function told(perSecond: number, requests: readonly number[]): readonly number[]
   return seconds;
 }
 
-describe('probe/requests/request-account-run', () => {
-  it('leaves what a second has found until another one has a request due', () => {
+describe('holdUntilNextRequest', () => {
+  it('keeps the values of a second until the next request is due', () => {
     assert.deepEqual(told(0.3, [1, 0, 0, 1, 0, 0, 1, 0, 0, 0, 1]), [0, 3, 6, 10]);
   });
 
-  it('says that nothing is known where a request was due and not begun', () => {
+  it('publishes an empty second when a request was due but not sent', () => {
     assert.deepEqual(told(0.5, [1, 0, 0, 0, 1]), [0, 2, 3, 4]);
     assert.deepEqual(told(1, [1, 0, 1]), [0, 1, 2]);
   });

@@ -13,7 +13,7 @@ async function problemOf(expect: string, segments: readonly string[], end: strin
   return (await result)?.problem;
 }
 
-describe('probe/tcp/tcp-exchange-run', () => {
+describe('runTcpExchange', () => {
   for (const [expect, segments, end, problem] of [
     ['queue=\\d$', ['queue=2', '70'], 'closed', 'closed'],
     ['queue=\\d\\b', ['queue=2', '70\n'], 'closed', 'closed'],
@@ -26,7 +26,7 @@ describe('probe/tcp/tcp-exchange-run', () => {
     ['[$] \\$', ['$ $'], 'open', undefined],
     ['^\\+PONG\\r\\n$', ['+PONG\r\n'], 'open', undefined],
   ] as const) {
-    it(`gives ${problem ?? 'success'} for /${expect}/ and ${JSON.stringify(segments)}, connection ${end}`, async () => {
+    it(`returns ${problem ?? 'success'} for /${expect}/ and ${JSON.stringify(segments)}, connection ${end}`, async () => {
       assert.equal(await problemOf(expect, segments, end), problem);
     });
   }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { tcp } from '../../../../src/probe/tcp/tcp.ts';
 import { probeLab, refusalOf } from '../../../contract/probe-contract.ts';
 
-describe('probe/tcp/tcp', () => {
-  it('has a server of its own, or asks a service as it is told', () => {
+describe('tcp probe', () => {
+  it('validates the options for the built-in echo server and for a service', () => {
     const says = (more: object): string =>
       refusalOf(tcp, { from: 'client-a', to: 'fw-b', ...more });
     assert.equal(says({ session: true }), '');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { sourcePortsOf } from '../../../../src/probe/udp/udp-run.ts';
 
-describe('probe/udp/udp', () => {
-  it('spreads probes over ways as flows of users are, whatever is hashed with their port', () => {
+describe('udp probe', () => {
+  it('spreads source ports evenly, so that probes hash to different paths', () => {
     const ports = Array.from({ length: 64 }, (_, i) => sourcePortsOf(`u${String(i + 1)}`)[0] ?? 0);
     assert.ok(ports.every((port) => port >= 32768 && port < 61000));
     // the lowest three bits, which choose among up to eight ways

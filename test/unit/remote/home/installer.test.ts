@@ -6,10 +6,10 @@ import { Installer } from '../../../../src/remote/home/installer.ts';
 import { Interrupts } from '../../../../src/runner/interrupts.ts';
 import { scratch } from '../../../scratch.ts';
 
-describe('Installer', () => {
+describe('LabHostInstaller', () => {
   const { path } = scratch();
 
-  it('goes on with the next lab after a transfer that failed', async () => {
+  it('continues with the next lab after a failed transfer', async () => {
     const environment = { XDG_CACHE_HOME: path() };
     const host = listTrees(environment).map(({ tree }) => tree);
     const images = join(path(), 'chaos/trees/images');

@@ -4,10 +4,10 @@ import { join, relative } from 'node:path';
 import { membersOfBuild } from '../../../../src/remote/home/this-build.ts';
 import { scratch } from '../../../scratch.ts';
 
-describe('what --install brings of a build', () => {
+describe('listBuildMembers', () => {
   const { path } = scratch();
 
-  it("has its packages from among a project's, two versions of one too, and none of the others", () => {
+  it("includes only the runtime dependencies from a project's packages, including two versions of one package", () => {
     const packages = {
       chaos: {
         dependencies: { a: '', b: '' },

@@ -68,10 +68,10 @@ function dose(quantity) {
   };
 }
 
-describe('the chain of events under a check', () => {
+describe('the chain of events for a check', () => {
   const lost = frames('in', [11, 12, 13]);
 
-  it('goes from the fault to the end of the violation', () => {
+  it('runs from the fault to the end of the violation', () => {
     const signals = { 'holds["fw-b"]': { 0: false, 14: true, 31: false, 50: true } };
     assert.deepEqual(chainLines(chain({ signals, more: lost })), [
       '10.000 s  step cut: black-hole dci',
@@ -84,12 +84,12 @@ describe('the chain of events under a check', () => {
     ]);
   });
 
-  it('is under a known failure, and not under a check that kept its budget', () => {
+  it('exists for an expected failure, but not for a check within its budget', () => {
     assert.ok(chain({ checks: [always('x.n == 1', {}, during('run'), 'known')] }));
     assert.equal(chain({ checks: [always('x.n == 1', { total: 60 })] }), undefined);
   });
 
-  it('is about the longest violation of a budget, without the story of the one before', () => {
+  it('covers the longest violation of a budget, without the events of the previous one', () => {
     const spec = {
       checks: [always('x.n == 1', { longest: 2 })],
       signals: { n: { 0: 1, 14: 2, 15: 1, 20: 2, 25: 1 } },
@@ -101,7 +101,7 @@ describe('the chain of events under a check', () => {
     );
   });
 
-  it('looks back before the window, and marks the deadline', () => {
+  it('includes events before the window, and marks the deadline', () => {
     const text = chainLines(
       chain({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost }),
     ).join('\n');
@@ -111,7 +111,7 @@ describe('the chain of events under a check', () => {
     );
   });
 
-  it('does not take the end of the window, or of what is known, for the end of the violation', () => {
+  it('does not report the end of the window or of the known data as the end of the violation', () => {
     for (const spec of [
       { checks: [always('x.n == 1', {}, during('cut'))] },
       { signals: { n: { 0: 1, 14: 2, 20: null } } },
@@ -120,7 +120,7 @@ describe('the chain of events under a check', () => {
     }
   });
 
-  it('names no step in a control run', () => {
+  it('lists no step in a control run', () => {
     const { run, events } = makeRun({
       checks: [always('x.n == 1')],
       signals: { 'x.n': values({ 0: 1, 14: 2 }) },
@@ -133,7 +133,7 @@ describe('the chain of events under a check', () => {
     );
   });
 
-  it('counts no losses across a frame that passed, nor of another group or VLAN', () => {
+  it('does not count losses across a delivered frame, or from another group or VLAN', () => {
     assert.deepEqual(seen({ more: [...lost, ...frames('out', [12.001])] }), []);
     assert.deepEqual(seen({ more: lost, params: { group: 5 } }), []);
     const tagged = frames('in', [12], `VLAN 7: ${lost[0].summary}`);
@@ -144,7 +144,7 @@ describe('the chain of events under a check', () => {
     { type: 'gap', source: 'capture', lost: 9 },
     { type: 'frames-left-out', ...way, stage: 'out', count: 9 },
   ]) {
-    it(`proves no loss by a ${hole.type}, and no row across it`, () => {
+    it(`does not infer a loss from a ${hole.type}, or count a streak across it`, () => {
       const more = [...lost, { ...hole, since: 12.4 * S, t: 12.6 * S }];
       assert.deepEqual(seen({ more }), []);
       assert.match(
@@ -154,7 +154,7 @@ describe('the chain of events under a check', () => {
     });
   }
 
-  it('counts the hellos of one version of OSPF as a row, whomever they name', () => {
+  it('counts the hellos of one OSPF version as a streak, regardless of the neighbors that they list', () => {
     const hello = 'OSPFv3 hello of 1.1.1.1 area 0.0.0.0 from fe80::1, hears';
     const more = [
       ...frames('in', [11], `${hello} 2.2.2.2`, 'ospf'),
@@ -167,11 +167,11 @@ describe('the chain of events under a check', () => {
     assert.deepEqual(seen({ kind: 'ospf', params: { version: 2 }, more }), []);
   });
 
-  it('does not call frames lost that may have waited', () => {
+  it('reports frames as lost or delayed if a fault may have delayed them', () => {
     assert.match(seen({ more: [...lost, dose('delay')] })[0], /lost or delayed/);
   });
 
-  it('invents no change, and no moment, where a signal was unknown', () => {
+  it('does not invent a change or its time while a signal was unknown', () => {
     const signals = {
       'holds["a"]': { 0: true, 11: null, 13: true },
       'holds["b"]': { 0: false, 11: null, 13: true },
@@ -182,7 +182,7 @@ describe('the chain of events under a check', () => {
     ]);
   });
 
-  it('stays short, and says how much it leaves out', () => {
+  it('limits its length and counts the omitted events', () => {
     const signals = Object.fromEntries(
       Array.from({ length: 50 }, (_, i) => [
         `holds["r${i}"]`,
@@ -193,7 +193,7 @@ describe('the chain of events under a check', () => {
     assert.match(seen({ signals })[0], /^r49 became master/);
   });
 
-  it('is there for a run whose observers this version does not understand', () => {
+  it('is built even if this version does not understand the observers', () => {
     assert.deepEqual(seen({ kind: 'of-the-future' }), []);
     assert.deepEqual(seen({ params: null }), []);
   });
@@ -240,7 +240,7 @@ describe('the chain of events under a check', () => {
     ['ledger', 'told["c"]', 'acked', 'failed', 'a request from c failed'],
   ];
   for (const [kind, path, from, to, text] of rules) {
-    it(`has ${kind} say: ${text}`, () => {
+    it(`describes a ${kind} change as: ${text}`, () => {
       const signals = { [path]: { 0: from, 12: to } };
       const isProbe = probeKind(kind) !== undefined;
       assert.deepEqual(seen({ kind, isProbe, params: { address: '2001:db8::1' }, signals }), [

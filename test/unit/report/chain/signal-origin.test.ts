@@ -48,7 +48,7 @@ function failedCheck(condition, value, requests, { records = '', electedS = 12 }
   return { chain: chainLines(check.chain).map((line) => line.trim()), excerpt: check.excerpt };
 }
 
-describe('the chain of events for a signal that is known at the end', () => {
+describe('the chain of events for a signal that is only known at the end of the run', () => {
   const stale = [timedOut(write('a', 9)), write('b', 13, 8), read('a', 14, 7)];
 
   it('shows a stale read and the events before it', () => {

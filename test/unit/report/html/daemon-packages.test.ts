@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { isDaemonPackage } from '../../../../src/report/html/daemon-packages.ts';
 import { images } from '../../../../src/service/registry.ts';
 
-describe('daemon packages', () => {
+describe('the daemon packages', () => {
   it('include the main package of every built-in image', () => {
     const main = Object.values(images).flatMap(
       ({ mainPackage, packages }) => mainPackage ?? (packages.length === 1 ? packages : []),

@@ -6,7 +6,7 @@ describe('the link from a report to the dashboard', () => {
   const href = (url: string, recorded = 'reports/batch/run'): string | undefined =>
     dashboardHref(recorded, new URL(url));
 
-  it('leads up to the dashboard, also after the whole directory was moved', () => {
+  it('points to the dashboard, even after the whole directory was moved', () => {
     assert.equal(href('file:///home/a/reports/batch/run/report.html'), '../../index.html');
     assert.equal(href('https://ci.test/7/reports/batch/run/report.html'), '../../index.html');
     assert.equal(href('file:///reports/a%20@b/report.html', 'reports/a%20%40b'), '../index.html');

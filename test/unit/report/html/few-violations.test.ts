@@ -7,13 +7,13 @@ const [check] = renderReports(flakyWanRun(1)).report.checks;
 assert.ok(check);
 const run = { fromMs: 0, toMs: 300_000 };
 
-describe('the violations of a check on the page', () => {
-  it('are all there where people can look at each', () => {
+describe('limitViolations', () => {
+  it('keeps all violations if there are few', () => {
     const few = fewViolations(check, run);
     assert.deepEqual(few, { check, further: { count: 0, spans: [] } });
   });
 
-  it('are drawn and counted beyond that, joined where no screen shows them apart', () => {
+  it('counts the violations beyond the limit, and merges those that are too close to draw', () => {
     // 10 ms of each 20 ms, but for a rest of a second after 20 s
     const violations = Array.from({ length: 5000 }, (_, i) => {
       const fromMs = 20 * i + (i >= 1000 ? 1000 : 0);

@@ -9,14 +9,14 @@ const { run, events, host } = flakyWanRun(1);
 const judged = judgeLogs({ run, events: readEvents(events).records, digest: '', host });
 const data = pageDataOf(judged.source, judged.report);
 
-describe('the data of a page, packed', () => {
-  it('is the same when it is unpacked, as JSON brings it', () => {
+describe('packed page data', () => {
+  it('survives a round trip through JSON', () => {
     assert.ok(data.log.length > 50 && data.lanes.length > 2 && data.plots.length > 1);
     const json = JSON.stringify(packed(data));
     assert.deepEqual(unpacked(JSON.parse(json)), JSON.parse(JSON.stringify(data)));
   });
 
-  it('says what repeats once', () => {
+  it('stores repeated values once', () => {
     const line = { t: 1, kind: 'frame', text: 'STP root 8000.aac1ab0a35c2 cost 0' } as const;
     const log = Array.from({ length: 1000 }, (_, i) => ({ ...line, t: 2000 * i }));
     const json = JSON.stringify(packed({ ...data, log }).log);

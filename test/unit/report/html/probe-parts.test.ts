@@ -15,8 +15,8 @@ const answered = (...steps: readonly (readonly [s: number, value: boolean])[]) =
   values: steps.map(([, value]) => value),
 });
 
-describe('a second of a probe in which a fault begins or ends', () => {
-  it('has its loss where the packets were sent that were lost', () => {
+describe('a probe second in which a fault starts or ends', () => {
+  it('assigns the loss to the part in which the lost packets were sent', () => {
     const fault = [{ fromNs: 2 * S, toNs: 3 * S }];
     const history = answered([0, true], [2.05, false], [2.25, true], [2.95, false], [3.05, true]);
     const parts = (since: number, received: number) =>
@@ -35,7 +35,7 @@ describe('a second of a probe in which a fault begins or ends', () => {
     assert.deepEqual(parts(0.55, 10), [[0.55, 1.55, 0]]);
   });
 
-  it('has its delay where the fault was, and for the rest none', () => {
+  it('assigns the delay to the part with the fault, and leaves the rest unknown', () => {
     const fault = [{ fromNs: 2.5 * S, toNs: 9 * S }];
     const slow = { delayMeanNs: 50 * MS, delayMaxNs: 100 * MS };
     const seconds = [second(1), second(2, slow), second(3, { ...slow, delayMinNs: 90 * MS })];

@@ -21,8 +21,8 @@ function changed(before: readonly string[], after: readonly string[]): readonly 
   ];
 }
 
-describe('settings of a network in a node', () => {
-  it('of a bridge are not its timers, nor what STP has come to', () => {
+describe('the network settings of a node', () => {
+  it('ignores the timers and STP state of a bridge', () => {
     const [before, after] = [BRIDGE.listening, BRIDGE.forwarding].map((text) =>
       linkLines(readLists(text)),
     );
@@ -30,7 +30,7 @@ describe('settings of a network in a node', () => {
     assert.deepEqual(changed(before, after), []);
   });
 
-  it('of links, bridges and their ports are seen to change', () => {
+  it('detects changed settings of links, bridges and ports', () => {
     const other = BRIDGE.listening
       .replace('"stp_state":1', '"stp_state":0')
       .replace('"hairpin":false', '"hairpin":true')
@@ -49,7 +49,7 @@ describe('settings of a network in a node', () => {
     ]);
   });
 
-  it('are addresses, without their age and without temporary ones', () => {
+  it('lists addresses without their lifetimes, and omits temporary addresses', () => {
     const said = (left: number, temporary: string): string =>
       `[{"ifname":"eth0","operstate":"UP","addr_info":[{"family":"inet","local":"10.0.0.7","prefixlen":24,"scope":"global","dynamic":true,"label":"eth0","valid_life_time":${String(left)},"preferred_life_time":${String(left)}},{"family":"inet6","local":"${temporary}","prefixlen":64,"scope":"global","temporary":true,"dynamic":true,"valid_life_time":${String(left)}}]}]`;
     const lines = addressLines(readLists(said(3600, '2001:db8::1')));
@@ -57,7 +57,7 @@ describe('settings of a network in a node', () => {
     assert.deepEqual(addressLines(readLists(said(3540, '2001:db8::2'))), lines);
   });
 
-  it('are routes, without their age, the far end, and what follows from addresses', () => {
+  it('lists routes without their age and next hop state, and omits local routes', () => {
     const said = `[{"dst":"default","gateway":"10.0.0.1","dev":"eth0","flags":["linkdown"]}]
 [ ]
 [{"type":"local","dst":"10.0.0.7","dev":"eth0","table":"local","prefsrc":"10.0.0.7","flags":[]}]
@@ -71,7 +71,7 @@ describe('settings of a network in a node', () => {
     ]);
   });
 
-  it('are queueing disciplines, without what htb has counted', () => {
+  it('lists qdiscs without the htb counter', () => {
     const said = (count: number): string =>
       `[{"kind":"htb","handle":"1:","dev":"eth1","root":true,"refcnt":3,"options":{"r2q":10,"default":"0x1","direct_packets_stat":${String(count)},"direct_qlen":1000}}]`;
     const lines = qdiscLines(readLists(said(0)));
@@ -81,7 +81,7 @@ describe('settings of a network in a node', () => {
     assert.deepEqual(qdiscLines(readLists(said(12))), lines);
   });
 
-  it('are rules, without what packets have put into sets', () => {
+  it('lists nftables rules without the elements of dynamic sets', () => {
     const said = (met: string, kept: string): string => `table ip a {
 	set met {
 		type ipv4_addr

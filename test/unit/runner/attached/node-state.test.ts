@@ -4,14 +4,14 @@ import { changesOfNodes, type NodeState } from '../../../../src/runner/attached/
 const lab = (nodes: Readonly<Record<string, NodeState>>): ReadonlyMap<string, NodeState> =>
   new Map(Object.entries(nodes));
 
-describe('what is not as it was in a lab that runs already', () => {
-  it('is said by node, and by what was looked at', () => {
+describe('diffLabSnapshots', () => {
+  it('reports changes by node and category', () => {
     const before = lab({ r1: { processes: ['ospfd', 'zebra'], routes: [] } });
     const after = lab({ r1: { processes: ['stress-ng', 'zebra'], routes: [] } });
     assert.deepEqual(changesOfNodes([before], [after]), ['r1: processes: - ospfd; + stress-ng']);
   });
 
-  it('is not what comes and goes: check scripts, commands in a loop', () => {
+  it('ignores transient processes such as check scripts', () => {
     const at = (...processes: readonly string[]): ReadonlyMap<string, NodeState> =>
       lab({ r1: { processes } });
     const before = [at('keepalived', 'pidof haproxy'), at('keepalived', 'sleep 1')];
@@ -21,7 +21,7 @@ describe('what is not as it was in a lab that runs already', () => {
     assert.deepEqual(changesOfNodes(before, left), ['r1: processes: + dd']);
   });
 
-  it('is not an address that daemons have moved to another node', () => {
+  it('ignores an address that moved to another node', () => {
     const node = (...addresses: readonly string[]): NodeState => ({ addresses });
     const own = ['10.0.0.1/24 on eth1', '10.0.0.2/24 on eth1'];
     const floating = '10.0.0.100/24 on eth1';
@@ -34,14 +34,14 @@ describe('what is not as it was in a lab that runs already', () => {
     assert.deepEqual(changesOfNodes([before], [none]), [`a: addresses: - ${floating}`]);
   });
 
-  it('is the order of rules', () => {
+  it('reports a change in the order of rules', () => {
     const rules = (...lines: readonly string[]): ReadonlyMap<string, NodeState> =>
       lab({ a: { rules: lines } });
     const changes = changesOfNodes([rules('drop', 'accept')], [rules('accept', 'drop')]);
     assert.deepEqual(changes, ['a: rules: the order has changed']);
   });
 
-  it('is that a container has ended, and nothing else of it', () => {
+  it('reports only the status of a container that has stopped', () => {
     const before = lab({
       a: { container: ['running, pid 7'], addresses: ['10.0.0.1/24 on eth1'] },
     });

@@ -7,7 +7,7 @@ import { scratch } from '../../../scratch.ts';
 const TEXT = 'vrrp_instance gateway {\n\tpriority 150 # für alle\n}\n';
 const WINDOWS = TEXT.replaceAll('\n', '\r\n');
 
-describe('configurations that a lab gives to its nodes', () => {
+describe('bound configuration files', () => {
   const directory = scratch();
   const position = { file: 'a.clab.yml', line: 3, column: 5 };
   const labOf = (bytes, target) => {
@@ -29,14 +29,14 @@ describe('configurations that a lab gives to its nodes', () => {
     ['as UTF-16 and with Windows line endings', Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le')],
     ['as UTF-16', Buffer.from(TEXT, 'utf16le')],
   ]) {
-    it(`are given as daemons read them when they are saved ${how}`, () => {
+    it(`normalizes a file that is saved ${how}`, () => {
       const found = inNode(bytes, '/etc/keepalived/keepalived.conf');
       assert.equal(found.said, `${how}; the node receives it as UTF-8 with Unix line endings`);
       assert.equal(found.bytes.toString(), TEXT);
     });
   }
 
-  it('are left as they are in another code page, which is said', () => {
+  it('leaves a file in another encoding unchanged, with a warning', () => {
     const latin1 = Buffer.from(TEXT, 'latin1');
     const found = inNode(latin1, '/etc/frr/frr.conf');
     assert.match(
@@ -46,7 +46,7 @@ describe('configurations that a lab gives to its nodes', () => {
     assert.deepEqual(found.bytes, latin1);
   });
 
-  it('are no data, but scripts are', () => {
+  it('normalizes scripts but not data files', () => {
     for (const [bytes, target] of [
       [Buffer.from(TEXT), '/etc/frr/frr.conf'],
       [Buffer.from(WINDOWS), '/srv/www/page.txt'],
@@ -62,7 +62,7 @@ describe('configurations that a lab gives to its nodes', () => {
     }
   });
 
-  it('are found in directories, and keep their modes', () => {
+  it('normalizes files in bound directories, and keeps their modes', () => {
     const source = join(directory.path(), 'frr');
     mkdirSync(source);
     writeFileSync(join(source, 'daemons'), 'bgpd=yes\r\n');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { machinePrograms, serviceNotices } from '../../../../src/runner/bound/service-notices.ts';
 import { scratch } from '../../../scratch.ts';
 
-describe('what the files of a lab do nothing of', () => {
+describe('serviceNotices', () => {
   const directory = scratch();
   const position = { file: 'lab.yml', line: 1, column: 1 };
   const nodeOf = (more) => ({
@@ -14,7 +14,7 @@ describe('what the files of a lab do nothing of', () => {
   const said = (more) => serviceNotices({ nodes: [nodeOf(more)] }).map(({ message }) => message);
   const bind = (source, target) => ({ source, target, readOnly: false });
 
-  it('is told of configurations in a directory that is bound, whose files others cover', () => {
+  it('checks the configuration in a bound directory, and lets later binds override its files', () => {
     const etc = directory.path();
     writeFileSync(join(etc, 'frr.conf'), 'router bgp 65001\r\n');
     writeFileSync(join(etc, 'daemons'), 'bgpd=no\n');
@@ -25,7 +25,7 @@ describe('what the files of a lab do nothing of', () => {
     assert.deepEqual(said({ binds: [...binds, bind(on, '/etc/frr/daemons')] }), []);
   });
 
-  it('is told of scripts that nobody may run, and of programs that only this machine has', () => {
+  it('warns about scripts that are not executable, and programs that exist only on the host', () => {
     const own = directory.path();
     const script = join(own, 'begin.sh');
     writeFileSync(script, '#!/bin/sh\n');

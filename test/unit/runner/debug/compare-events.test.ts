@@ -5,7 +5,7 @@ const signal = (t, value) => ({ t, type: 'signal', signal: 'ping.ok', value });
 const stored = [signal(-5, false), signal(10, true), signal(20, false)];
 
 describe('comparing a replay with its stored run', () => {
-  it('ignores events from the moment on', () => {
+  it('ignores events at or after the stop time', () => {
     const replayed = [...stored.slice(0, 2), { t: 15, type: 'paused' }];
     assert.deepEqual(compareEvents(stored, replayed, 15), { equal: 2 });
   });

@@ -39,7 +39,7 @@ describe('the moment of chaos debug', () => {
     assert.throws(() => msOf('hole+1h'), /after the end/);
   });
 
-  it('takes the name of a repeated step for its last repetition that started', () => {
+  it('resolves the name of a repeated step to its last repetition that started', () => {
     const edges = [
       edge(2, 'cut[1]', 'on'),
       edge(3, 'cut[1]', 'end'),
@@ -105,14 +105,14 @@ describe('the moment of chaos debug', () => {
     );
   });
 
-  it('stops a run that never became ready where it gave up', () => {
+  it('stops a run that never became ready at the ready timeout', () => {
     const stored = { ...run, events: [{ t: 0, type: 'never-ready', conditions: [] }] };
     assert.equal(msOf(undefined, stored), 0);
     assert.throws(() => msOf('hole', stored), /never became ready/);
     assert.throws(() => msOf(undefined, { ...run, events: [] }), /no lab to enter/);
   });
 
-  it('knows which steps are open, and whether a flapping step is on', () => {
+  it('finds the unfinished steps, and whether a flapping step is on', () => {
     const at = (seconds) => openSteps(events.filter(({ t }) => t <= seconds * 1e9));
     assert.deepEqual(at(3), [{ id: 'hole', isActive: true }]);
     assert.deepEqual(at(5), []);

@@ -7,20 +7,20 @@ import {
   requireContainerImages,
 } from '../../../../src/runner/docker/container-images.ts';
 
-describe('the images of containers that a lab needs', () => {
+describe('the container images of a lab', () => {
   const build = 'chaos lab images build';
 
-  it('are the usual ones where those will do', () => {
+  it('uses the default set if it is sufficient', () => {
     assert.equal(buildCommand([]).join(' '), build);
     assert.equal(buildCommand(['frr', 'linux', 'frr']).join(' '), build);
   });
 
-  it('are a set of its own with a database in it, in any order', () => {
+  it('uses a separate set for a lab with a database, regardless of the order', () => {
     assert.equal(buildCommand(['linux', 'etcd', 'etcd']).join(' '), `${build} etcd linux`);
     assert.equal(buildCommand(['etcd', 'linux']).join(' '), `${build} etcd linux`);
   });
 
-  it('are those of another release where it is named, and those of other people', () => {
+  it('includes images of other releases and third-party images', () => {
     const nodes = [
       { image: 'quay.io/frrouting/frr:10.2.1', mappedImage: 'frr' },
       { image: 'frr@trixie', mappedImage: 'frr' },
@@ -41,7 +41,7 @@ describe('the images of containers that a lab needs', () => {
     ]);
   });
 
-  it('are asked for with the command that makes them', () => {
+  it('suggests the build command if they are missing', () => {
     // nobody has a lab of these
     assert.throws(() => requireContainerImages({}, ['qnetd', 'haproxy', 'bird']), {
       code: 'cannot-run-here',

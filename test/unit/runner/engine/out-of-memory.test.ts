@@ -8,8 +8,8 @@ const said = [
   'Out of memory: Killed process 72 (ospfd) total-vm:1kB',
 ].join('\n');
 
-describe('outOfMemory', () => {
-  it('knows it from the embedded kernel, whoever was killed', () => {
+describe('detectOutOfMemory', () => {
+  it('detects any OOM kill in the output of the embedded kernel', () => {
     const end = { exit: { code: 0, signal: null, stall: null }, killed: null };
     assert.deepEqual(outOfMemory(said, end, { guestMemoryMb: 2048, killedMeanwhile: 0 }), {
       type: 'out-of-memory',
@@ -19,7 +19,7 @@ describe('outOfMemory', () => {
   });
 
   const machine = { guestMemoryMb: null, killedMeanwhile: 1 };
-  it('knows it from the machine, when the engine was killed and it has killed somebody', () => {
+  it("detects a killed engine if the host's OOM counter increased", () => {
     assert.deepEqual(outOfMemory('', killedBy('SIGKILL'), machine), {
       type: 'out-of-memory',
       guestMemoryMb: null,
@@ -33,5 +33,6 @@ describe('outOfMemory', () => {
     ['somebody else’s kill', killedBy('SIGKILL'), { ...machine, killedMeanwhile: 0 }],
   ];
   for (const [what, end, where] of others)
-    it(`does not take ${what} for it`, () => assert.equal(outOfMemory('', end, where), undefined));
+    it(`does not mistake ${what} for an OOM kill`, () =>
+      assert.equal(outOfMemory('', end, where), undefined));
 });

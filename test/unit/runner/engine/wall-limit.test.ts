@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { wallLimitMs } from '../../../../src/runner/engine/follow-sandbox.ts';
 
-describe('cli: when a run is ended though it has not', () => {
+describe('wallLimitMs', () => {
   const ready = { withinNs: 60e9, holdNs: 0, that: [] };
   const topology = { nodes: [{}, {}, {}] };
 
-  it('is four times what it can take, ten minutes and ten seconds a node, or what the scenario says', () => {
+  it('returns four times the longest duration plus ten minutes and ten seconds per node, or the limit of the scenario', () => {
     assert.equal(
       wallLimitMs({ topology, ready, longestNs: 60e9, wallLimitNs: null }),
       480_000 + 630_000,
@@ -13,7 +13,7 @@ describe('cli: when a run is ended though it has not', () => {
     assert.equal(wallLimitMs({ topology, ready, longestNs: 60e9, wallLimitNs: 5e9 }), 5000);
   });
 
-  it('is no longer than a timer of Node bears, which would fire at once', () => {
+  it('does not exceed the longest Node.js timer', () => {
     const week = 7 * 86_400e9;
     assert.equal(wallLimitMs({ topology, ready, longestNs: week, wallLimitNs: null }), 2 ** 31 - 1);
   });

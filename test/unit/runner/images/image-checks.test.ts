@@ -10,7 +10,7 @@ const plan = (nodes, more = {}) => ({ topology: { name: 'l', nodes, links: [], .
 const frr = { name: 'frr', release: 'bookworm', layers: [], packages: {}, config: {} };
 const imagesOf = (checks) => checks.filter(({ name }) => name.startsWith('image '));
 
-describe('images, as the doctor sees them', () => {
+describe('imageChecks', () => {
   const nodes = [
     node('frrouting/frr:8.4', 'frr'),
     node('frrouting/frr:10.3', 'frr'),
@@ -18,7 +18,7 @@ describe('images, as the doctor sees them', () => {
     node('bird', 'bird'),
   ];
 
-  it('are those of the scenarios that were named, with the command that makes what is missing', () => {
+  it('checks the images of the named scenarios, and suggests a command for missing ones', () => {
     const checks = imagesOf(
       imageChecks([plan(nodes)], [frr, { ...frr, name: 'base' }, { ...frr, name: 'engine' }]),
     );
@@ -35,7 +35,7 @@ describe('images, as the doctor sees them', () => {
     );
   });
 
-  it('are built with the Node of this process when only root can build them', () => {
+  it('builds with the Node.js of this process if only root can build images', () => {
     const [{ fix }] = imageChecks([plan([node('bird', 'bird')])], [], 'root');
     assert.deepEqual(fix.slice(-5), ['images', 'build', 'base', 'engine', 'bird']);
     // sudo replaces PATH.
@@ -44,17 +44,17 @@ describe('images, as the doctor sees them', () => {
     assert.equal(found.trim(), process.execPath);
   });
 
-  it('have no fix when nobody can build them', () => {
+  it('suggests no fix if images cannot be built here', () => {
     assert(imageChecks([plan(nodes)], [], 'nobody').every(({ fix }) => fix === undefined));
   });
 
-  it('are no fault of a machine while nobody asks for them', () => {
+  it('treats missing images as optional if no scenario is named', () => {
     const checks = imagesOf(imageChecks(undefined, []));
     assert(checks.length > 10);
     assert(checks.every(({ ok, optional, fix }) => !ok && optional && fix === undefined));
   });
 
-  it('are not looked for where a lab runs already', () => {
+  it('checks no images for an existing lab', () => {
     const attached = { attached: { nodes: [] } };
     assert.deepEqual(imagesOf(imageChecks([plan(nodes, attached)], [])), []);
   });

@@ -14,8 +14,8 @@ import {
 } from '../../../../src/runner/machine/fingerprint.ts';
 import { descendants, listProcesses } from '../../../../src/host/processes.ts';
 
-describe('what a run left behind', () => {
-  it('is nothing when nothing was done', async () => {
+describe('the leftovers of a run', () => {
+  it('finds none if nothing changed', async () => {
     const before = await readHostState('/nowhere');
     const { left, state } = await stateAfter(before, '/nowhere', undefined);
     assert.deepEqual(left, []);
@@ -31,7 +31,7 @@ describe('what a run left behind', () => {
     }
   });
 
-  it('names a temporary directory of ours that stays', async () => {
+  it('reports a remaining chaos temporary directory', async () => {
     const before = await readHostState('/nowhere');
     const path = mkdtempSync(join(tmpdir(), 'chaos-'));
     try {

@@ -19,8 +19,8 @@ const before: HostFacts = {
 /** What every user may read. */
 const PARTS = ['address', 'filter', 'link', 'mount', 'qdisc', 'route', 'rule', 'sysctl'];
 
-describe('how the machine is set', () => {
-  it('is the same when nothing was done', async () => {
+describe('the host settings', () => {
+  it('reports no differences if nothing changed', async () => {
     const facts = await readHostFacts();
     assert.ok(
       PARTS.every((part) => facts[part] !== undefined),
@@ -29,7 +29,7 @@ describe('how the machine is set', () => {
     assert.deepEqual(changesOfHost(facts, await readHostFacts()), []);
   });
 
-  it('is told line by line where it is not as before', () => {
+  it('reports each changed line', () => {
     const after: HostFacts = {
       ...before,
       qdisc: ['eth0 {"kind":"netem"}'],
@@ -45,7 +45,7 @@ describe('how the machine is set', () => {
     ]);
   });
 
-  it('leaves out what others have made meanwhile, but not what bears our name', () => {
+  it('ignores new objects of other programs, but not those with a chaos name', () => {
     const after: HostFacts = {
       ...before,
       link: [...(before['link'] ?? []), 'veth12 UP mtu 1500', 'w1a UP mtu 1500'],
@@ -58,14 +58,14 @@ describe('how the machine is set', () => {
     ]);
   });
 
-  it('leaves out mounts of others that are gone, and says what could not be read again', () => {
+  it('ignores removed mounts, and reports a category that became unreadable', () => {
     const mounted = { ...before, mount: ['/mnt/backup ext4 /dev/sdb1 rw'] };
     assert.deepEqual(changesOfHost(mounted, { ...mounted, mount: [] }), []);
     const { route: _, ...unread } = before;
     assert.match(changesOfHost(before, unread).join(), /^\? route: .* not after it$/);
   });
 
-  it('sees each kind of change that a run could make, in a namespace of our own', function () {
+  it('detects each kind of change that a run could make, in a private namespace', function () {
     if (spawnSync('unshare', ['--user', '--map-root-user', '--net', 'true']).status !== 0) {
       this.skip();
     }
@@ -84,7 +84,7 @@ describe('how the machine is set', () => {
     const output = execFileSync('unshare', argv, { encoding: 'utf8', env: withSystemPath() });
     const seen = JSON.parse(output) as Record<string, string[]>;
     for (const [command, changes] of Object.entries(seen)) {
-      assert.ok(changes.length > 0, `${command} was not seen`);
+      assert.ok(changes.length > 0, `${command} was not detected`);
     }
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { withOwnNames } from '../../../../src/runner/read/cells.ts';
 
-describe('the runs of one command', () => {
-  it('have directories of their own, whatever their files call them', () => {
+describe('withUniqueNames', () => {
+  it('gives runs with the same name separate directories', () => {
     const cellOf = (name, file) => ({ name, label: name, inputs: { scenario: { file } } });
     const cells = [
       cellOf('wan-1', 'a.yml'),

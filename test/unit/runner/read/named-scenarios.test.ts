@@ -68,7 +68,7 @@ describe('a scenario argument', () => {
     });
   }
 
-  it('prefers a scenario under scenarios/ with that name, whatever its file is called', () => {
+  it('prefers a scenario under scenarios/ with that name, regardless of its file name', () => {
     write('scenarios/mine.yml', 'name: flaky-wan\nlab: a.clab.yml\n');
     assert.equal(find('flaky-wan'), 'scenarios/mine.yml');
   });

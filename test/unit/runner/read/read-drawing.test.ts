@@ -18,7 +18,7 @@ const ANNOTATIONS = {
   aliasEndpointAnnotations: [],
 }; // prettier-ignore
 
-describe('where editors have put the nodes of a lab', () => {
+describe('node positions from a topology editor', () => {
   const directory = scratch().path;
 
   function drawingOf(content: string | Uint8Array) {
@@ -28,7 +28,7 @@ describe('where editors have put the nodes of a lab', () => {
     return readLab(lab, {}).topology.drawing;
   }
 
-  it('is read beside the lab file, in whatever encoding', () => {
+  it('reads the file next to the lab file, in any supported encoding', () => {
     const text = JSON.stringify(ANNOTATIONS, null, 2);
     const places = { left: { x: 290, y: 35.5 }, right: { x: -430, y: 35 } };
     assert.deepEqual(drawingOf(text), { places });
@@ -36,7 +36,7 @@ describe('where editors have put the nodes of a lab', () => {
     assert.deepEqual(drawingOf(Buffer.from(`\uFEFF${text}`, 'utf16le')), { places });
   });
 
-  it('is a note where the file is no such thing, and the lab works', () => {
+  it('reports an invalid file as a note, and still reads the lab', () => {
     for (const [content, why] of [
       ['', /is not valid JSON/],
       ['{"nodeAnnotations": [', /is not valid JSON/],
@@ -50,7 +50,7 @@ describe('where editors have put the nodes of a lab', () => {
     }
   });
 
-  it('passes over what is no place', () => {
+  it('skips invalid positions', () => {
     for (const nodeAnnotations of [
       7,
       [null, 'left', { id: 7, position: { x: 1, y: 1 } }],

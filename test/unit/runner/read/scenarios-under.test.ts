@@ -8,7 +8,7 @@ import { scratch } from '../../../scratch.ts';
 describe('the scenarios in a directory', () => {
   const directory = scratch();
 
-  it('are known among what else lies there', () => {
+  it('distinguishes scenarios from other files', () => {
     const scenario = 'name: x\nlab: a.clab.yml\n';
     const files = {
       'x.yml': scenario,
@@ -36,7 +36,7 @@ describe('the scenarios in a directory', () => {
     assert.deepEqual(names(others), ['compose.yml', 'etcd.yml']);
   });
 
-  it('are found by name, and files by theirs, there or not', () => {
+  it('finds a scenario by name, and returns a file path even if it does not exist', () => {
     writeFileSync(join(directory.path(), 'x.yml'), 'name: x\n');
     const found = (given) => scenarioFile(given, { cwd: directory.path() });
     assert.equal(found('x.yml'), 'x.yml');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
 
-describe('cli: variables files of a lab that is a template', () => {
+describe('the variables files of a lab template', () => {
   let directory = '';
   before(() => {
     directory = mkdtempSync(join(tmpdir(), 'chaos-vars-'));
@@ -13,7 +13,7 @@ describe('cli: variables files of a lab that is a template', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('are found beside it and merged in alphabetical order', () => {
+  it('finds the files next to the lab and merges them in alphabetical order', () => {
     const lab = join(directory, 'x.clab.yml');
     writeFileSync(
       lab,
@@ -27,7 +27,7 @@ describe('cli: variables files of a lab that is a template', () => {
     assert.equal(topology.nodes[0]?.image, 'alpine:3');
   });
 
-  it('have their uppermost keys merged, and no maps below', () => {
+  it('merges only the top-level keys', () => {
     const lab = join(directory, 'm.clab.yml');
     writeFileSync(join(directory, 'm.clab_vars.a.yml'), 'name: m\na: {x: 1, y: 2}\n');
     writeFileSync(join(directory, 'm.clab_vars.b.yml'), 'a: {x: 3}\n');
@@ -38,7 +38,7 @@ describe('cli: variables files of a lab that is a template', () => {
     assert.equal(readLab(lab, {}).topology.name, 'm3');
   });
 
-  it('whose keys have no value are told so, with the file where it belongs', () => {
+  it('reports a key without a value, and names the file that should define it', () => {
     const lab = join(directory, 'z.clab.yml');
     writeFileSync(join(directory, 'z.clab_vars.yml'), 'name:\ncount: null\nlist: [null]\n');
     for (const field of ['{{ .name }}', '{{ seq .count }}', '{{ .list }}', '{{ .other }}']) {

@@ -43,7 +43,7 @@ function errorOf(body: () => unknown): ExpressionError {
     assert.ok(error instanceof ExpressionError, String(error));
     return error;
   }
-  assert.fail('no error');
+  assert.fail('expected an error');
 }
 
 function run(source: string, values: Record<string, SignalValue> = {}): SignalValue {
@@ -51,7 +51,7 @@ function run(source: string, values: Record<string, SignalValue> = {}): SignalVa
   return evaluate(expression, (path) => values[path] ?? null);
 }
 
-describe('scenario/expression', () => {
+describe('expressions', () => {
   describe('precedence', () => {
     const cases: readonly (readonly [string, string])[] = [
       ['a or b and c', 'a or b and c'],
@@ -74,7 +74,7 @@ describe('scenario/expression', () => {
     }
   });
 
-  it('gives each node its place in the text', () => {
+  it('records the source position of each node', () => {
     const source = 'gw.masters <= (1 + 2)';
     const expression = parseExpression(source);
     assert.equal(source.slice(0, expression.length), source);
@@ -109,7 +109,7 @@ describe('scenario/expression', () => {
     }
   });
 
-  it('is three-valued', () => {
+  it('uses three-valued logic', () => {
     const of = { t: true, f: false, u: null } as const;
     const lookup = (path: string): SignalValue => of[path as keyof typeof of];
     const table: readonly (readonly [string, SignalValue])[] = [
@@ -183,7 +183,7 @@ describe('scenario/expression', () => {
     }
   });
 
-  it('folds parameters to a quantity that remembers its text', () => {
+  it('folds parameters to a quantity that keeps its text', () => {
     const quantity = foldParams(parseExpression('4 * $advert'), params);
     assert.deepEqual(quantity, { dimension: 'duration', value: 4e9, text: '4 * $advert' });
     assert.equal(foldParams(parseExpression('$loss > 10%'), params), true);
@@ -215,7 +215,7 @@ describe('scenario/expression', () => {
       ['30%', 0, /^30% is a percentage, not a duration$/],
     ];
     for (const [source, offset, message] of mistakes) {
-      it(`refuses ${source}`, () => {
+      it(`rejects ${source}`, () => {
         const error = errorOf(() => timeOf(parseExpression(source), scope));
         assert.match(error.message, message);
         assert.equal(error.offset, offset);
@@ -233,7 +233,7 @@ describe('scenario/expression', () => {
     assert.equal(errorOf(() => parseWindow('a .. b .. c')).offset, 7);
   });
 
-  it('reads back what it prints', () => {
+  it('round-trips through print and parse', () => {
     fc.assert(
       fc.property(trees(), (expression) => {
         const text = printExpression(expression);

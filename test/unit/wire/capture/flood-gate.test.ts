@@ -15,13 +15,13 @@ describe('FloodGate', () => {
     reports = [];
   });
 
-  it('lets every frame of a quick protocol through, though all are alike', () => {
+  it('passes every frame of a fast protocol, even if they are identical', () => {
     for (let k = 0; k < 1000; k++) frame(k * 10e6, 1);
     gate.tell(10e9, report);
     assert.equal(reports.length, 1000);
   });
 
-  it('lets what goes round through a hundred times a second, and counts the rest', () => {
+  it('passes looping frames about 100 times per second and counts the rest', () => {
     for (let k = 0; k < 100_000; k++) frame(k * 10e3, 1);
     gate.tell(1e9, report);
     const passed = reports.filter(({ type }) => type === 'frame').length;
@@ -32,7 +32,7 @@ describe('FloodGate', () => {
     assert.equal(reports.at(-1)?.type === 'frames-left-out' && reports.at(-1)?.tNs, 1e9, 'once');
   });
 
-  it('lets what is new through in the middle of a flood, and what comes elsewhere', () => {
+  it('passes new frames and frames at other stages during a flood', () => {
     for (let k = 0; k < 5000; k++) frame(k * 10e3, 1);
     reports = [];
     frame(50e6, 2);

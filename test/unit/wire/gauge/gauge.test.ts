@@ -107,11 +107,11 @@ function assertHolds({ interval, asked }: DoseReport, value = asked ?? NaN): voi
   assert.ok(low <= value && value <= high, `${String(value)} in ${String(low)}..${String(high)}`);
 }
 
-describe('delay and jitter, read from frames', () => {
+describe('delay and jitter measurement', () => {
   const jittered = { delayNs: 20e6, jitterNs: 5e6 } as const;
   const uniform = [{ jitterNs: 5e6, distribution: 'uniform' }] as const;
 
-  it('are exact where nothing is left to chance', () => {
+  it("measures a constant delay exactly", () => {
     const [only, ...others] = gauge([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, every(1e6, 500));
     assert.deepEqual(others, []);
     assert.deepEqual([only?.quantity, only?.asked, only?.seen], ['delay', 20e6, 500]);
@@ -126,7 +126,7 @@ describe('delay and jitter, read from frames', () => {
     ['pareto', 50],
     ['paretonormal', 20],
   ] as const) {
-    it(`are found within their intervals: ${distribution}, ${String(perSecond)}/s at random`, () => {
+    it(`finds the configured values within the intervals: ${distribution}, Poisson traffic at ${String(perSecond)}/s`, () => {
       const want = impair('f', { ...jittered, distribution });
       const wire = { delayNs: 20e6, jitters: [{ jitterNs: 5e6, distribution }] };
       const doses = gauge([want], wire, poisson(perSecond, 20_000));
@@ -140,7 +140,7 @@ describe('delay and jitter, read from frames', () => {
   }
 
   for (const distribution of ['uniform', 'normal', 'pareto'] as const) {
-    it(`need no room between frames, and the mean is not the dose: ${distribution}`, () => {
+    it(`finds the configured delay in dense traffic, where the mean is biased: ${distribution}`, () => {
       const want = impair('f', { ...jittered, distribution });
       const jitters = [{ jitterNs: 5e6, distribution }];
       const crowd = every(1e6, 5000);
@@ -154,7 +154,7 @@ describe('delay and jitter, read from frames', () => {
     });
   }
 
-  it('of another wire than was asked for are not what was asked', () => {
+  it("detects a wire that differs from the configuration", () => {
     const wants = [impair('f', jittered)];
     const late = gauge(wants, { delayNs: 22e6, jitters: uniform }, poisson(50, 2000));
     assertHolds(dose(late, 'delay'), 22e6);
@@ -165,7 +165,7 @@ describe('delay and jitter, read from frames', () => {
     assertHolds(dose(calm, 'delay'), 20e6);
   }); // prettier-ignore
 
-  it('of several faults are each told what the sum is off by', () => {
+  it("attributes the error of the total delay to each of several faults", () => {
     const wants = [impair('a', { delayNs: 20e6 }), impair('b', jittered)];
     const doses = gauge(wants, { delayNs: 41e6, jitters: uniform }, poisson(50, 4000));
     assert.deepEqual([dose(doses, 'delay', 'a').asked, dose(doses, 'delay', 'b').asked], [20e6, 20e6]);
@@ -173,7 +173,7 @@ describe('delay and jitter, read from frames', () => {
     assertHolds(dose(doses, 'jitter', 'b'));
   }); // prettier-ignore
 
-  it('of a class are read from its frames, and from no others', () => {
+  it("measures a traffic class only from its own frames", () => {
     const wants = [impair('f', { delayNs: 20e6 }), impair('c', { delayNs: 7e6 }, { protocol: 'vrrp' })];
     const sent = [...every(10e6, 200), ...every(10e6, 100, { mark: 1 })].map((frame, k) => ({ ...frame, key: String(k) }));
     sent.sort((a, b) => a.tNs - b.tNs);
@@ -184,13 +184,13 @@ describe('delay and jitter, read from frames', () => {
     assert.deepEqual([dose(without, 'delay', 'c').seen, dose(without, 'delay', 'c').measured], [0, null]);
   }); // prettier-ignore
 
-  it('are not read from frames that cannot be told apart', () => {
+  it("ignores frames that cannot be told apart", () => {
     const sent = every(10e6, 50, { key: 'the same' });
     const { seen, hit, measured } = dose(gauge([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, sent), 'delay');
     assert.deepEqual([seen, hit, measured], [0, 0, null]);
   }); // prettier-ignore
 
-  it('are not read from frames that waited for the link', () => {
+  it("ignores frames that waited for the rate limit", () => {
     const wants = [impair('f', { delayNs: 20e6 })];
     // 12 Mbit/s into a link of 10: after the bucket is empty every frame waits
     const link = { delayNs: 20e6, rateBitPerSec: 10e6 };
@@ -200,15 +200,15 @@ describe('delay and jitter, read from frames', () => {
     assert.ok(hit < 100 && Math.abs((measured ?? 20e6) - 20e6) < 1e3, `${String(measured)} ${String(hit)}`);
   }); // prettier-ignore
 
-  it('say nothing where frames overtake each other', () => {
+  it('takes no samples when frames are reordered', () => {
     const want = impair('f', { delayNs: 20e6, reorderRatio: 0.1, reorderGap: 1 });
     const { seen, hit } = dose(gauge([want], { delayNs: 20e6 }, every(1e6, 100)), 'delay');
     assert.deepEqual([seen, hit], [100, 0]);
   });
 });
 
-describe('a rate, read from frames that had to wait', () => {
-  it('is what is between them', () => {
+describe('rate measurement', () => {
+  it('derives the rate from the gaps between queued frames', () => {
     const wants = [impair('f', { rateBitPerSec: 10e6 })];
     for (const rateBitPerSec of [10e6, 8e6, 20e6]) {
       const doses = gauge(wants, { rateBitPerSec }, every(0.5e6, 2000, { bytes: 1500 }));
@@ -220,28 +220,28 @@ describe('a rate, read from frames that had to wait', () => {
     }
   });
 
-  it('is not known where the link is never full', () => {
+  it("returns no value if the link is never saturated", () => {
     const doses = gauge([impair('f', { rateBitPerSec: 10e6 })], { rateBitPerSec: 10e6 }, every(10e6, 500));
     const { seen, hit, measured } = dose(doses, 'rate');
     assert.deepEqual([seen, hit, measured], [500, 0, null]);
   }); // prettier-ignore
 
-  it('is that of the fault that asks for the least', () => {
+  it("reports only the fault with the lowest rate", () => {
     const wants = [impair('f', { rateBitPerSec: 10e6 }), impair('g', { rateBitPerSec: 20e6 })];
     const doses = gauge(wants, { rateBitPerSec: 10e6 }, every(0.5e6, 2000, { bytes: 1500 }));
     assert.deepEqual(doses.map(({ fault, quantity }) => `${fault} ${quantity}`), ['f rate']);
   }); // prettier-ignore
 });
 
-describe('what is expected of frames', () => {
-  it('is nothing where no delay and no rate is asked for', () => {
+describe('expectedTransit', () => {
+  it('returns undefined without a delay or rate', () => {
     for (const impairment of [{ lossRatio: 0.1 }, { corruptRatio: 0.1 }]) {
       assert.equal(expectedPassage(stateOf([impair('f', impairment)]), LINK), undefined);
     }
     assert.equal(expectedPassage(stateOf([{ ...at, kind: 'cut', fault: 'f' }]), LINK), undefined);
   });
 
-  it('is the same for the same impairments, and another for another link', () => {
+  it('is cached for equal impairments, and differs for another link rate', () => {
     const state = stateOf([impair('f', { delayNs: 1e6 })]);
     const expected = expectedPassage(state, LINK);
     assert.equal(expectedPassage({ ...state }, LINK), expected);
@@ -249,8 +249,8 @@ describe('what is expected of frames', () => {
   });
 });
 
-describe('heldDelay', () => {
-  it('is what the frames of a whole table would do, one by one', () => {
+describe('expectedBlockedDelay', () => {
+  it('matches a brute-force computation over the whole table', () => {
     const jitter = (jitterNs, distribution) => ({ jitterNs, distribution });
     const tables = [
       [jitter(5e6, 'uniform')],

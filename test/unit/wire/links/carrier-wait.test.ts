@@ -5,7 +5,7 @@ import type { RoomWires } from '../../../../src/wire/links/wires.ts';
 
 const S = 1e9;
 
-describe('waiting for carrier', () => {
+describe('CarrierWait', () => {
   /** Ends that have none; the kernel's part. */
   let without: string[] = [];
   let said: (string | undefined)[] = [];
@@ -24,14 +24,14 @@ describe('waiting for carrier', () => {
     wait.add([], 0, (failure) => said.push(failure));
   });
 
-  it('is over when all have it', () => {
+  it('finishes when all ends have carrier', () => {
     without = [];
     wait.look(1 * S);
     assert.deepEqual(said, [undefined]);
     assert.equal(wait.dueNs, Infinity);
   });
 
-  it('gives up five seconds after the last end got it, and names those that have none', () => {
+  it('fails five seconds after the last progress and names the ends without carrier', () => {
     without.pop();
     wait.look(4 * S);
     assert.equal(wait.dueNs, 9 * S);

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { RoomLogTimes } from '../../../../src/wire/logs/log-times.ts';
 import { scratch } from '../../../scratch.ts';
 
-describe('moments of logs', () => {
+describe('LogTimeRecorder', () => {
   const base = scratch();
   const place = () => ({ root: join(base.path(), 'logs'), timesPath: join(base.path(), 'times') });
 
-  it('are those at which they grew, of nodes that come later too', () => {
+  it('records when logs grow, including those of nodes that start later', () => {
     let nowNs = 100;
     const times = new RoomLogTimes(() => nowNs);
     const at = (ns, body) => {
@@ -35,7 +35,7 @@ describe('moments of logs', () => {
     ]); // prettier-ignore
   });
 
-  it('are not known where other programs have all watches, and nothing fails', function () {
+  it('records nothing and does not fail when no inotify instance is available', function () {
     // Ubuntu 24.04 does not give user namespaces to ordinary users.
     if (spawnSync('unshare', ['--user', '--map-root-user', 'true']).status !== 0) this.skip();
     const { root, timesPath } = place();

@@ -11,7 +11,7 @@ function attributes(options: Buffer, start = QOPT_BYTES): Map<number, Buffer> {
   let at = start;
   while (at < options.length) {
     const length = options.readUInt16LE(at);
-    assert.ok(length >= 4 && at + length <= options.length, 'an attribute is cut off');
+    assert.ok(length >= 4 && at + length <= options.length, 'an attribute is truncated');
     found.set(options.readUInt16LE(at + 2), options.subarray(at + 4, at + length));
     at += (length + 3) & ~3;
   }
@@ -26,15 +26,15 @@ function netem(changes: Partial<Netem>): Buffer {
 const bytesPerSec = (options: Buffer): bigint =>
   attributes(options).get(8)?.readBigUInt64LE(0) ?? -1n;
 
-describe('netem options', () => {
-  it('always carry every attribute: a change leaves what is not given', () => {
+describe('encodeNetemOptions', () => {
+  it('always includes every attribute, because omitted ones keep their old values', () => {
     for (const options of [netem({}), netem({ delayNs: 5e6, corruptRatio: 0.1 })]) {
       for (const type of ALWAYS)
         assert.ok(attributes(options).has(type), `attribute ${String(type)}`);
     }
   });
 
-  it('of a neutral netem do nothing: no rate, no delay, a long queue', () => {
+  it('encodes a neutral netem with no rate, no delay and a long queue', () => {
     const options = netem({});
     assert.equal(bytesPerSec(options), 0n);
     assert.deepEqual(
@@ -45,7 +45,7 @@ describe('netem options', () => {
     assert.equal(attributes(options).has(2), false);
   });
 
-  it('give a delay in nanoseconds, and a rate that keeps the order', () => {
+  it('encodes a delay in nanoseconds, with a rate that preserves order', () => {
     const options = netem({ delayNs: 10_500_001 });
     assert.equal(attributes(options).get(10)?.readBigInt64LE(0), 10_500_001n);
     assert.equal(options.readUInt32LE(0), Math.round(10_500_001 / 64));
@@ -54,7 +54,7 @@ describe('netem options', () => {
     assert.equal(bytesPerSec(netem({ delayNs: 1, rateBitPerSec: 8000 })), 1000n);
   });
 
-  it('carry the table of the jitter', () => {
+  it('includes the jitter table', () => {
     const options = netem({ delayNs: 1e7, jitters: [{ jitterNs: 1e6, distribution: 'uniform' }] });
     const table = attributes(options).get(2) ?? Buffer.alloc(0);
     assert.equal(table.length, 2 * 4096);
@@ -63,7 +63,7 @@ describe('netem options', () => {
     assert.equal(table.readInt16LE(table.length - 2), 8190);
   });
 
-  it('give Gilbert-Elliott as p, r, h, 1-k: h is what survives in the bad state', () => {
+  it('encodes Gilbert-Elliott as p, r, h, 1-k, where h is the pass probability in the bad state', () => {
     const loss = { type: 'gemodel', p: 0.25, r: 1, lossBad: 0.75, lossGood: 0 } as const;
     const nested = attributes(netem({ loss })).get(5) ?? Buffer.alloc(0);
     const model = attributes(nested, 0).get(2);
@@ -73,7 +73,7 @@ describe('netem options', () => {
     );
   });
 
-  it('give the four states in the order of the kernel: p13 p31 p32 p14 p23', () => {
+  it("encodes the four-state model in the kernel's order: p13 p31 p32 p14 p23", () => {
     const loss = { type: 'four-state', p13: 0, p31: 1, p32: 0, p23: 0.5, p14: 0.25 } as const;
     const nested = attributes(netem({ loss })).get(5) ?? Buffer.alloc(0);
     const model = attributes(nested, 0).get(1);
@@ -83,7 +83,7 @@ describe('netem options', () => {
     );
   });
 
-  it('give reorder with its gap, corrupt, slot, and a seed only when asked', () => {
+  it('encodes reorder, gap, corrupt and slot, and a seed only if given', () => {
     const options = netem({
       delayNs: 1,
       reorderRatio: 0.5,

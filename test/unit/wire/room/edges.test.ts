@@ -21,8 +21,8 @@ function due(edges: RoomEdges, nowNs: number): string[] {
   }
 }
 
-describe('the edges that wait in the room', () => {
-  it('are taken in order of time, equal times in the order in which they came', () => {
+describe('BoundaryQueue', () => {
+  it('returns boundaries by time, and in insertion order for equal times', () => {
     const edges = new RoomEdges();
     for (const each of [edge('b', 2), edge('a', 1), edge('c', 2)]) edges.add(each);
     assert.equal(edges.nextNs, 1);
@@ -30,7 +30,7 @@ describe('the edges that wait in the room', () => {
     assert.equal(edges.nextNs, Infinity);
   });
 
-  it('are replaced, but for what has been done', () => {
+  it('replaces pending boundaries and skips those already applied', () => {
     const edges = new RoomEdges();
     edges.add(edge('1', 1, [], 'x'));
     edges.add(edge('2', 5, [], 'y'));
@@ -39,7 +39,7 @@ describe('the edges that wait in the room', () => {
     assert.deepEqual(due(edges, 10), ['4: late']);
   });
 
-  it('that nobody knew of in time do what is wanted now', () => {
+  it('gives an overdue boundary the current desired state', () => {
     const edges = new RoomEdges();
     edges.add(edge('1', 1, [cut('old')], 'x'));
     edges.add(edge('2', 5, [], 'y'));
@@ -57,7 +57,7 @@ describe('the edges that wait in the room', () => {
     assert.deepEqual(due(edges, 9), ['5: ']);
   });
 
-  it('tell the next ones, which stay', () => {
+  it('peeks at the next boundaries without removing them', () => {
     const edges = new RoomEdges();
     for (const at of [3, 1, 2]) edges.add(edge(String(at), at));
     const next = edges.first(2).map(({ id }) => id);

@@ -48,8 +48,8 @@ const ospf: WireWant = {
   ratio: 0.3,
 };
 
-describe('rules of faults', () => {
-  it('are the same in whatever order faults are wanted', () => {
+describe('fault rules', () => {
+  it('do not depend on the order of the faults', () => {
     fc.assert(
       fc.property(anyWants, (wants) => {
         fc.pre(refuseCombination(wants) === undefined);
@@ -59,7 +59,7 @@ describe('rules of faults', () => {
     );
   });
 
-  it('are those of their own direction only', () => {
+  it('apply only to their own direction', () => {
     const other: WireWant = { link: 'l2', direction: 'b>a', kind: 'cut', fault: 'hole' };
     const rules = rulesOf([ospf, other]);
     assert.deepEqual(rules.get('f_w1a'), rulesOf([ospf]).get('f_w1a'));
@@ -67,7 +67,7 @@ describe('rules of faults', () => {
     assert.equal(rules.size, 4);
   });
 
-  it('for large frames also count those that are nearly as large, or fill an MTU', () => {
+  it('also count frames close to the limit of a larger-than fault', () => {
     const rulesFor = (largerThanBytes: number): readonly string[] => {
       const hole: WireWant = { ...ospf, match: { largerThanBytes }, fault: 'hole', ratio: 1 };
       return [...states([hole]).values()]
@@ -82,14 +82,14 @@ describe('rules of faults', () => {
     assert.match(rulesFor(8000)[0] ?? '', /length > 1279 /);
   });
 
-  it('drop with two counters a fault, whose names nft can read', () => {
+  it('use two counters per drop fault, with names that nft accepts', () => {
     const rules = rulesOf([ospf]).get('f_w1a') ?? [];
     assert.deepEqual(rules, [
       'meta l4proto 89 counter name "s_w1a_cut_5b_2_5d__23_0" numgen random mod 1000000 < 300000 counter name "h_w1a_cut_5b_2_5d__23_0" drop',
     ]);
   });
 
-  it('stand in a chain that is made with its new counters', () => {
+  it('are created in a chain together with their new counters', () => {
     assert.equal(
       chainText('faults', 'f_w1a_1', ['counter name "new" drop', 'drop'], ['new']),
       [
@@ -102,14 +102,14 @@ describe('rules of faults', () => {
     );
   });
 
-  it('count without dropping at 0 %, and drop without dice at 100 %', () => {
+  it('only count at 0% loss, and drop without numgen at 100%', () => {
     const rule = (ratio: number): string => rulesOf([{ ...ospf, ratio }]).get('f_w1a')?.[0] ?? '';
     assert.doesNotMatch(rule(0), /drop|numgen/);
     assert.match(rule(1), /counter name "h_[^"]*" drop$/);
     assert.doesNotMatch(rule(1), /numgen/);
   });
 
-  it('drop before they mark, and mark before they copy', () => {
+  it('drop before they mark, and mark before they duplicate', () => {
     const wants: WireWant[] = [
       ospf,
       { ...at, kind: 'cut', fault: 'hole' },
@@ -136,7 +136,7 @@ describe('rules of faults', () => {
     assert.match(chains.get('d_w1a')?.at(-1) ?? '', /dup to "w1b"$/);
   });
 
-  it('shorten the name of a fault that is too long for nft, and keep it unique', () => {
+  it('shorten a long fault name and keep it unique', () => {
     const name = (fault: string): string => {
       const [state] = [...states([{ ...ospf, fault }]).values()];
       return faultCounters(state!, 'w1a')[0]!.seen;
@@ -156,7 +156,7 @@ describe('the base ruleset', () => {
     assert.match(text, /chain netdev wire w1a \{ .* priority 100 ;/);
   });
 
-  it('stand where frames leave a node when a wire is direct: losses are no news to the sender', () => {
+  it('applies faults on egress for a direct wire, without notifying the sender of losses', () => {
     const inNode = (link: string, direction: Direction): WireDevices => ({
       ...deviceOf(link, direction),
       leaves: '7',
@@ -175,7 +175,7 @@ describe('the base ruleset', () => {
       marks.rules.filter((rule) => /drop/.test(rule)),
       [],
     );
-    assert.equal(marks.rules[0], 'meta mark set 0', 'marks of the node are not ours');
+    assert.equal(marks.rules[0], 'meta mark set 0', "clears the node's marks first");
     assert.ok(marks.rules.includes('fwd to 2147483647'));
     // with the Ethernet header
     assert.ok(marks.rules.some((rule) => rule.includes('meta length > 1014 ')));

@@ -8,25 +8,25 @@ const plain = (match) =>
     .filter((text) => !text.includes(TWO_TAGS))
     .map((text) => text.replace(` ${FEWER_TAGS}`, ''));
 
-describe('classes of frames as nft matches', () => {
-  it('every frame is the empty match', () => {
+describe('selectFrames', () => {
+  it('matches every frame with an empty match', () => {
     assert.deepEqual(plain({}), ['']);
   });
 
-  it('one of either side is two matches that no frame meets twice', () => {
+  it('matches a port in either direction with two disjoint rules', () => {
     assert.deepEqual(plain({ protocol: 'bgp' }), [
       'tcp dport 179',
       'tcp sport 179 tcp dport != 179',
     ]);
   });
 
-  it('icmp is all but neighbour discovery, as a class and as a flow', () => {
+  it('excludes neighbor discovery from icmp, as a class and as a flow', () => {
     const match = 'meta l4proto { 1, 58 } @th,0,8 != 133-137';
     assert.deepEqual(plain({ protocol: 'icmp' }), [match]);
     assert.deepEqual(plain({ flow: { ipProtocol: 'icmp' } }), [match]);
   });
 
-  it('all members must match', () => {
+  it('requires all fields to match', () => {
     const flow = {
       source: '10.0.0.1',
       destination: 'fd00::2/64',
@@ -41,17 +41,17 @@ describe('classes of frames as nft matches', () => {
     ]);
   });
 
-  it('a flow of ARP is in ARP’s own addresses', () => {
+  it('matches an ARP flow by the addresses in the ARP packet', () => {
     assert.deepEqual(plain({ protocol: 'arp-request', flow: { destination: '10.0.0.9' } }), [
       'arp operation request arp daddr ip 10.0.0.9',
     ]);
   });
 
-  it('ports without a protocol are those of any', () => {
+  it('matches ports of any transport if no protocol is given', () => {
     assert.deepEqual(plain({ flow: { sourcePort: 7 } }), ['th sport 7']);
   });
 
-  it('behind two VLAN tags are known by where their fields are', () => {
+  it('matches double-tagged frames by raw offsets', () => {
     const behind = (match) => selectFrames(match).filter((text) => text.includes(TWO_TAGS));
     assert.deepEqual(behind({}), []);
     assert.deepEqual(behind({ protocol: 'ipv4', flow: { source: '10.1.0.0/16' } }), [

@@ -42,8 +42,8 @@ function answered(frame: Buffer, answer: Parameters<typeof refusalOf>[1] = 'rese
   return found;
 }
 
-describe('what a sender is told of a refused packet', () => {
-  it('a SYN gets the reset of a host where nobody listens', () => {
+describe('buildRejectReply', () => {
+  it('answers a SYN with the reset of a closed port', () => {
     const back = answered(ipv4(6, segment(SYN)));
     assert.equal(back.toString('hex', 0, 14), `${A}${B}0800`);
     const [ip, tcp] = [back.subarray(14, 34), back.subarray(34, 54)];
@@ -56,18 +56,18 @@ describe('what a sender is told of a refused packet', () => {
     assert.equal(back.length, 60);
   });
 
-  it('a segment of a connection gets the reset that its sender takes', () => {
+  it('answers an established segment with a reset that the sender accepts', () => {
     const tcp = answered(ipv4(6, segment(ACK, 100))).subarray(34, 54);
     assert.deepEqual([tcp.readUInt32BE(4), tcp.readUInt32BE(8)], [5000, 0]);
     assert.equal(tcp[13], RST);
   });
 
-  it('data is counted that was not copied', () => {
+  it('acknowledges data that the capture truncated', () => {
     const tcp = answered(ipv4(6, segment(SYN, 100)).subarray(0, 60)).subarray(34, 54);
     assert.equal(tcp.readUInt32BE(8), 1101);
   });
 
-  it('other packets get a message of ICMP with their own beginning', () => {
+  it('answers other packets with an ICMP error that quotes them', () => {
     for (const [answer, code] of [
       ['reset', 3],
       ['port-unreachable', 3],
@@ -84,7 +84,7 @@ describe('what a sender is told of a refused packet', () => {
     }
   });
 
-  it('IPv6 has messages and checksums of its own', () => {
+  it("uses ICMPv6 and IPv6 checksums for IPv6", () => {
     const addresses = [`fd${'00'.repeat(14)}01`, `fd${'00'.repeat(14)}02`];
     const header = (next: number, bytes: number): Buffer =>
       Buffer.from(`60000000${bytes.toString(16).padStart(4, '0')}${next.toString(16).padStart(2, '0')}40${addresses.join('')}`, 'hex'); // prettier-ignore
@@ -101,7 +101,7 @@ describe('what a sender is told of a refused packet', () => {
     assert.equal(refusalOf(frame(58, Buffer.of(135, ...Buffer.alloc(23))), 'reset'), null);
   }); // prettier-ignore
 
-  it('tags of VLANs stay', () => {
+  it('preserves VLAN tags', () => {
     const plain = ipv4(6, segment(SYN));
     const tag = Buffer.from('8100000a', 'hex');
     const tagged = Buffer.concat([plain.subarray(0, 12), tag, plain.subarray(12)]);
@@ -117,7 +117,7 @@ describe('what a sender is told of a refused packet', () => {
     ['a frame that is cut short', ipv4(6, segment(SYN)).subarray(0, 40)],
   ];
   for (const [what, frame] of silent) {
-    it(`nobody answers ${what}`, () => {
+    it(`does not answer ${what}`, () => {
       assert.equal(refusalOf(frame, 'reset'), null);
     });
   }

@@ -22,7 +22,7 @@ function decoded({ hex, bytes }: CraftedFrame): unknown {
 const hex = (text: string): string => text.replaceAll(/[\s_]/g, '');
 
 describe('crafted frames', () => {
-  it('a Configuration BPDU as in 802.1D-1998 9.3.1', () => {
+  it('encodes a Configuration BPDU (802.1D-1998 9.3.1)', () => {
     assert.equal(
       configBpdu({ ...bpdu, priority: 0x1000, version: 'stp' }).hex,
       hex(`0180c2000000 02ca06000001 0026  42 42 03
@@ -30,7 +30,7 @@ describe('crafted frames', () => {
     );
   });
 
-  it('an RST BPDU as in 802.1D-2004 9.3.3: version 2, type 2, a designated port that forwards', () => {
+  it('encodes an RST BPDU for a forwarding designated port (802.1D-2004 9.3.3)', () => {
     assert.equal(
       configBpdu({ ...bpdu, version: 'rstp' }).hex,
       hex(`0180c2000000 02ca06000001 0027  42 42 03
@@ -38,14 +38,14 @@ describe('crafted frames', () => {
     );
   });
 
-  it('a Topology Change Notification as in 802.1D-1998 9.3.2', () => {
+  it('encodes a Topology Change Notification (802.1D-1998 9.3.2)', () => {
     assert.equal(
       topologyChangeBpdu(MAC).hex,
       hex('0180c2000000 02ca06000001 0007 424203 0000 00 80'),
     );
   });
 
-  it('an ARP announcement as in RFC 826 and RFC 5227', () => {
+  it('encodes an ARP announcement (RFC 826, RFC 5227)', () => {
     const said = { senderMac: MAC, senderIp: '10.0.0.1', targetIp: '10.0.0.1' };
     assert.equal(
       arp({ operation: 'request', ...said }).hex,
@@ -59,7 +59,7 @@ describe('crafted frames', () => {
     );
   });
 
-  it('a neighbour advertisement as in RFC 4861 4.4, whose checksum is right', () => {
+  it('encodes a neighbor advertisement with a valid checksum (RFC 4861 4.4)', () => {
     const { hex: frame, bytes } = neighborAdvert({ mac: MAC, address: 'FD00:0::C' });
     const address = 'fd00 0000 0000 0000 0000 0000 0000 000c';
     const all = 'ff02 0000 0000 0000 0000 0000 0000 0001';
@@ -75,7 +75,7 @@ describe('crafted frames', () => {
     assert.equal(checksum(whole.subarray(8, 40), Buffer.of(0, 32, 0, 58), whole.subarray(40)), 0);
   });
 
-  it('a VRRPv2 advert as in RFC 3768 5.1, with TTL 255 and both checksums', () => {
+  it('encodes a VRRPv2 advertisement with TTL 255 and both checksums (RFC 3768 5.1)', () => {
     const advert = { version: 2, group: 51, priority: 255, intervalNs: 1e9 } as const;
     const frame = vrrpAdvert({ ...advert, source: '10.0.0.9', addresses: ['10.0.0.1'] });
     assert.equal(
@@ -85,21 +85,21 @@ describe('crafted frames', () => {
     );
   });
 
-  it('a VRRPv2 advert with a password as in RFC 2338 5.3.6: type 1, eight bytes', () => {
+  it('encodes a VRRPv2 password as type 1 with eight bytes (RFC 2338 5.3.6)', () => {
     const advert = { version: 2, group: 51, priority: 255, intervalNs: 1e9, password: 'abc' };
     const frame = vrrpAdvert({ ...advert, source: '10.0.0.9', addresses: ['10.0.0.1'] });
     assert.match(frame.hex, /2133ff010101[0-9a-f]{4}0a0000016162630000000000$/);
     assert.equal(decoded(frame).vrid, 51);
   });
 
-  it('a VRRPv3 advert for IPv6 as in RFC 5798 5.1', () => {
+  it('encodes a VRRPv3 advertisement for IPv6 (RFC 5798 5.1)', () => {
     const advert = { version: 3, group: 7, priority: 200, intervalNs: 100e6 } as const;
     const frame = vrrpAdvert({ ...advert, source: 'fe80::9', addresses: ['fe80::1'] });
     assert.match(frame.hex, /^33330000001200005e00020786dd6c000000001870ff/);
     assert.match(frame.hex, /3107c801000a[0-9a-f]{4}fe800000000000000000000000000001$/);
   });
 
-  it('our own decoders, which look at the checksums, know them', () => {
+  it('produces frames that the built-in decoders accept, including checksums', () => {
     assert.deepEqual(decoded(configBpdu({ ...bpdu, version: 'stp' })), {
       protocol: 'bpdu', bpduType: 'config', rootId: '0000.02ca06000001', rootPathCost: 0,
       bridgeId: '0000.02ca06000001', portId: 0x8001, topologyChange: false,
@@ -121,20 +121,20 @@ describe('crafted frames', () => {
     assert.deepEqual(body, { ...seen, ...six, family: 'ipv6', version: 3, advertIntervalMs: 1000 });
   });
 
-  it('are as long as Ethernet wants, and as was asked', () => {
+  it('pads frames to the Ethernet minimum or the requested length', () => {
     const said = { senderMac: MAC, senderIp: '0.0.0.0', targetIp: '0.0.0.0' };
     assert.equal(arp({ operation: 'request', ...said }).bytes, 60);
     assert.equal(arp({ operation: 'request', ...said, bytes: 100 }).bytes, 100);
   });
 
-  it('IPv6 addresses in all their forms', () => {
+  it('encodes every notation of an IPv6 address', () => {
     const text = (address: string): string => addressBytes(address).toString('hex');
     assert.equal(text('::'), '0'.repeat(32));
     assert.equal(text('ff02::12'), `ff02${'0'.repeat(26)}12`);
     assert.equal(text('1:2:3:4:5:6:7:8'), '00010002000300040005000600070008');
   });
 
-  it('the checksum of RFC 1071 section 3', () => {
+  it('computes the example checksum of RFC 1071 section 3', () => {
     assert.equal(checksum(Buffer.from('0001f203f4f5f6f7', 'hex')), ~0xddf2 & 0xffff);
   });
 });

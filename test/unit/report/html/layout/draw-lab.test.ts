@@ -47,7 +47,7 @@ function checkRoom({ width, height, places, boxes }: LabDrawn): void {
       if (j <= i) continue;
       const [wide, high] = [(box.width + boxes[j]!.width) / 2, (box.height + boxes[j]!.height) / 2];
       const isApart = Math.abs(a.x - b.x) >= wide || Math.abs(a.y - b.y) >= high;
-      assert.ok(isApart, `${String(i)} lies on ${String(j)}`);
+      assert.ok(isApart, `${String(i)} overlaps ${String(j)}`);
     }
   }
 }
@@ -64,9 +64,9 @@ function rowsOf(topology: Topology, { places }: LabDrawn): readonly string[] {
     .map(([, row]) => row.sort((a, b) => a.x - b.x).map(({ name }) => name).join(' ')); // prettier-ignore
 }
 
-describe('the drawing of a lab', () => {
+describe('layoutLab', () => {
   for (const file of labs) {
-    it(`${file}: no node lies on another or on a link, and it is the same each time`, () => {
+    it(`lays out ${file} deterministically, with no node on another node or a link`, () => {
       const { topology } = readLab(resolve(file), {});
       const drawn = drawLab(topology);
       checkRoom(drawn);
@@ -86,7 +86,7 @@ describe('the drawing of a lab', () => {
     }); // prettier-ignore
   }
 
-  it('has users above, sites side by side, and a witness between them', () => {
+  it('puts users at the top, sites side by side, and a witness between them', () => {
     const rows = (name: string): readonly string[] => {
       const { topology } = readLab(resolve(`labs/${name}/${name}.clab.yml`), {});
       return rowsOf(topology, drawLab(topology));
@@ -101,7 +101,7 @@ describe('the drawing of a lab', () => {
     assert.deepEqual(rows('etcd-sites'), ['users-a users-b', 'etcd-a etcd-b', 'witness']);
   });
 
-  it('has spines above their leaves', () => {
+  it('puts spines above their leaves', () => {
     const lab = fabric(2, 4);
     assert.deepEqual(rowsOf(lab, drawLab(lab)), ['spine0 spine1', 'leaf0 leaf1 leaf2 leaf3']);
     const large = drawLab(fabric(4, 56));
@@ -109,7 +109,7 @@ describe('the drawing of a lab', () => {
     checkRoom(large);
   });
 
-  it('shows a ring as a ring', () => {
+  it('draws a ring as a ring', () => {
     const drawn = drawLab(ring(20));
     checkRoom(drawn);
     const lengths = drawn.places.map((a, i) => {
@@ -119,14 +119,14 @@ describe('the drawing of a lab', () => {
     assert.ok(Math.max(...lengths) < 2 * Math.min(...lengths), lengths.join(' '));
   });
 
-  it('keeps the links of one pair apart', () => {
+  it('separates parallel links', () => {
     const lab = labOf(['a', 'b'], [['a', 'b'], ['b', 'a'], ['a', 'b']]); // prettier-ignore
     const { bends } = drawLab(lab);
     const middles = bends.map((bend, i) => (i === 1 ? -bend : bend)).sort((a, b) => a - b);
     assert.ok(middles[1]! - middles[0]! >= 20 && middles[2]! - middles[1]! >= 20, String(middles));
   });
 
-  it('is as people have drawn it, so large that names have room', () => {
+  it('uses manual positions, scaled so that the names fit', () => {
     const lab = ring(4);
     const places = { sw1: { x: 0, y: 0 }, sw2: { x: 10, y: 0 }, sw3: { x: 10, y: 10 }, sw4: { x: 0, y: 10 } }; // prettier-ignore
     const drawn = drawLab({ ...lab, drawing: { places } });
@@ -140,7 +140,7 @@ describe('the drawing of a lab', () => {
     assert.deepEqual(drawLab({ ...lab, nodes }), drawn);
   });
 
-  it('has a node that nobody has drawn below the others, and takes no drawing of few', () => {
+  it('puts an unpositioned node below the others, and ignores positions if few nodes have one', () => {
     const lab = labOf(['a', 'b', 'new'], [['a', 'b'], ['b', 'new']]); // prettier-ignore
     const places = { a: { x: 0, y: 0 }, b: { x: 0, y: 50 } };
     const drawn = drawLab({ ...lab, drawing: { places } });

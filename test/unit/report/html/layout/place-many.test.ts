@@ -19,19 +19,19 @@ function checkPicture(graph: Graph): void {
   for (const { x, y } of places) assert.ok(x > 0 && x < width && y > 0 && y < height);
 }
 
-describe('the picture of a large lab', () => {
-  it('has every node at a place of its own, inside its frame', () => {
+describe('layoutLargeGraph', () => {
+  it('gives every node a distinct position inside the frame', () => {
     fc.assert(fc.property(graphs, checkPicture), { seed: 1, numRuns: 60 });
   });
 
-  it('has room for a thousand hosts at one switch', () => {
+  it('fits a thousand hosts on one switch', () => {
     checkPicture({
       size: 1001,
       edges: Array.from({ length: 1000 }, (_, i) => [0, i + 1] as const),
     });
   });
 
-  it('is the same each time', () => {
+  it('is deterministic', () => {
     fc.assert(
       fc.property(graphs, (graph) => {
         assert.deepEqual(placeMany(graph), placeMany(graph));
@@ -40,7 +40,7 @@ describe('the picture of a large lab', () => {
     );
   });
 
-  it('has neighbours near each other: links of a ring are short', () => {
+  it('keeps neighbors close together in a ring', () => {
     const size = 300;
     const edges = Array.from({ length: size }, (_, i) => [i, (i + 1) % size] as const);
     const { width, places } = placeMany({ size, edges });

@@ -35,8 +35,8 @@ function saidAt({ shown, states }: PageNetwork, seconds: number): readonly strin
   }); // prettier-ignore
 }
 
-describe('the network at a moment', () => {
-  it('says who is master and what a link suffers, for as long as that holds', () => {
+describe('buildPageNetwork', () => {
+  it('labels the master and the link faults while they apply', () => {
     const cut = step('cut', fault('black-hole', {}, { directions }));
     const observers = [{ id: 'gw', kind: 'vrrp', params: { group: 51, nodes: ['fw-a', 'fw-b'] } }];
     const found = network({
@@ -52,7 +52,7 @@ describe('the network at a moment', () => {
     assert.deepEqual([...new Set(found.shown.map(({ sole }) => sole))], [undefined, 'gw']);
   });
 
-  it('does not give the figures of a whole trace for those of a moment', () => {
+  it('marks the values of a trace as averages', () => {
     const impair = fault('impair', { impairment: { delayNs: 70e6 }, match: {} }, { directions });
     const row = { type: 'edge', step: 'drive', edge: 'row', row: 2, fault: 0 };
     const t = 11 * S;
@@ -65,7 +65,7 @@ describe('the network at a moment', () => {
     assert.deepEqual(saidAt(found, 35), ['dci a>b: delay 70 ms']);
   });
 
-  it('has targets that only the run has named, and parameters of other versions', () => {
+  it('shows targets that were selected during the run, and tolerates parameters of other versions', () => {
     const steps = [step('stop', fault('node-stop', {}, {})), step('old', fault('impair', {}, { directions }))]; // prettier-ignore
     const target = { type: 'target', step: 'stop', fault: 0, by: 'node: now gw.master', names: ['fw-b'], directions: [], endpoints: [], nodes: ['fw-b'] } as const; // prettier-ignore
     const found = network({
@@ -76,7 +76,7 @@ describe('the network at a moment', () => {
     assert.deepEqual(saidAt(found, 15), ['fw-b: as the plan says it', 'dci a>b: as the plan says it']); // prettier-ignore
   });
 
-  it('tells a node that a fault has turned off from one that others have fenced, and says which daemons are dead', () => {
+  it('distinguishes a stopped node from a fenced node, and shows daemons that exited', () => {
     const at = (t: number, event: object): RunEvent => ({ t: t * S, ...event }) as RunEvent;
     const found = network({
       steps: { stop: [10, 20] },
@@ -94,7 +94,7 @@ describe('the network at a moment', () => {
     assert.deepEqual(saidAt(found, 45), ['fw-b: fenced']);
   });
 
-  it('has no neighbours that never were, and stays small where a signal changes all the time', () => {
+  it('omits routers that were never neighbors, and stays small if a signal changes constantly', () => {
     const path = (from: string, to: string): string => `core.state["${from}","${to}"]`;
     const often = Array.from({ length: 20_000 }, (_, i) => [i / 250, i % 2 === 0 ? 'full' : 'init'] as const); // prettier-ignore
     const found = network({

@@ -10,8 +10,8 @@ const lines = [
 ] as const;
 const all = new Set(['frame', 'fault', 'daemon', 'signal', 'run'] as const);
 
-describe('lines of the log', () => {
-  it('of a node name it, or are its own; what was done to the lab stays', () => {
+describe('the event filter', () => {
+  it('keeps the lines that mention a node or belong to it, and all fault lines', () => {
     const of = (node: string) => wantedLines(lines, { kinds: all, node, words: '' });
     assert.deepEqual(of('r1'), [lines[0], lines[2], lines[3], lines[4]]);
     assert.deepEqual(of('r1-b'), [lines[1], lines[2]]);
@@ -19,13 +19,13 @@ describe('lines of the log', () => {
     assert.deepEqual(of(''), lines);
   });
 
-  it('are those of the kinds that are wanted, with the words in them', () => {
+  it('filters by kind and search text', () => {
     const kinds = new Set(['frame', 'daemon'] as const);
     const found = wantedLines(lines, { kinds, node: '', words: 'OSPF' });
     assert.deepEqual(found, [lines[0], lines[1], lines[3]]);
   });
 
-  it('are found by their moment: the first one there, or after it', () => {
+  it('finds the first line at or after a time', () => {
     assert.deepEqual([0, 1, 2, 2.5, 9].map((ms) => lineAt(lines, ms)), [0, 0, 1, 3, 5]); // prettier-ignore
   });
 });

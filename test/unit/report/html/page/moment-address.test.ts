@@ -3,8 +3,8 @@ import { addressOf, momentIn } from '../../../../../src/report/html/page/moment-
 
 const whole = { fromMs: -2000, toMs: 497_000.0004 };
 
-describe('a moment in the address', () => {
-  it('is found again, with the part that was shown', () => {
+describe('the view in the URL fragment', () => {
+  it('round-trips the cursor and the zoomed span', () => {
     const span = { fromMs: 30_000, toMs: 50_500 };
     const address = addressOf({ atMs: 41_200.123, span });
     assert.equal(address, '#t=41.200123s&from=30s&to=50.5s');
@@ -13,7 +13,7 @@ describe('a moment in the address', () => {
     assert.equal(addressOf({ atMs: null, span: null }), '');
   });
 
-  it('is read as people write it', () => {
+  it('accepts times in several units', () => {
     for (const text of ['t=90', 't=90s', 't=90000ms', 't=1.5m', 't=1.5min', 't= 90s']) {
       assert.deepEqual(momentIn(`#${text}`, whole), { atMs: 90_000, span: null }, text);
     }
@@ -23,7 +23,7 @@ describe('a moment in the address', () => {
     });
   });
 
-  it('is refused where it is none of this run, and nothing where the address speaks of something else', () => {
+  it('rejects invalid times and times outside the run, and ignores other fragments', () => {
     for (const text of [
       't=498s',
       't=-3s',
